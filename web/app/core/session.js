@@ -22,7 +22,7 @@ let signOutHandler = () => endSession()
 export const gatewayTime = () => clock.at + clock.elapsed()
 
 /** Removes a parameter from the URL's fragment, so that it stays out of the history. @param {string} name */
-function takeFromFragment(name) {
+export function takeFromFragment(name) {
   const parameters = new URLSearchParams(location.hash.slice(1))
   const value = parameters.get(name) ?? ''
   if (value) {
@@ -72,7 +72,9 @@ async function identify(wallboardKey) {
  * @returns {Promise<{user?: User, invitation: string, ssoError: string}>} No user: sign-in is needed.
  */
 export async function startSession() {
-  const [invitation, ssoError, key, returnPath] = ['welcome', 'refused', 'key', 'return'].map(takeFromFragment)
+  // The invitation stays in the URL until its form is shown, so that a page that fails to start can be reloaded.
+  const invitation = new URLSearchParams(location.hash.slice(1)).get('welcome') ?? ''
+  const [ssoError, key, returnPath] = ['refused', 'key', 'return'].map(takeFromFragment)
   if (/^\/\w/.test(returnPath)) history.replaceState(null, '', returnPath)
   if (invitation) return {invitation, ssoError}
   // A single sign-on session lapses while the computer sleeps, but can still be renewed.

@@ -4,6 +4,7 @@ import {field, select, validate} from '../components/field.js'
 import {button} from '../components/widgets.js'
 import {h, icon, setText} from './dom.js'
 import {LANGUAGES, language, setLanguage, t} from './i18n.js'
+import {takeFromFragment} from './session.js'
 
 export const PASSWORD_LENGTH_MIN = 12
 const INPUT_LENGTH_MAX = 256
@@ -145,6 +146,7 @@ export function showInvitation(invitation) {
   })
   const restoreLink = () => history.replaceState(null, '', `#${new URLSearchParams({welcome: invitation})}`)
   showCard(form, t('invitation-title'), restoreLink)
+  takeFromFragment('welcome')
 }
 
 export function showUnsupportedBrowser() {

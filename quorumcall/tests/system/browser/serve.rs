@@ -1,5 +1,6 @@
 //! From `quorumcall serve` to the first answered chat.
 
+use serde_json::json;
 use test_support::ClusterPermit;
 
 use super::agent::answer;
@@ -65,6 +66,27 @@ pub fn add_channel(guide: &Page<'_>, button: &str, fields: &[(&str, &str)]) {
     );
     guide.screenshot("serve-channel-plan");
     guide.click("button", "Apply 1 change");
+}
+
+#[test]
+fn invitation_survives_a_failed_page_load() {
+    let _turn = ClusterPermit::acquire_idle();
+    let site = ServedSite::new();
+    let process = site.start(&site.ports());
+    let browser = Browser::start(&site.home.path().join("browser"), "Europe/Kyiv");
+    let page = Page::open(&browser, "about:blank");
+    page.call("Network.enable", json!({}));
+    page.call("Network.setBlockedURLs", json!({ "urls": ["*/core.ftl"] }));
+    page.navigate(&printed_link(&process).unwrap());
+    page.poll_until_some("the start to fail", || {
+        page.errors().into_iter().find(|error| error.contains("Failed to fetch"))
+    });
+
+    page.call("Network.setBlockedURLs", json!({ "urls": [] }));
+    page.reload();
+    page.find("textbox", "New password");
+    assert_eq!(page.evaluate("location.hash"), "", "the invitation must stay out of the history");
+    accept_invitation(&page);
 }
 
 #[test]
