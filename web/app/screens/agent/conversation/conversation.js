@@ -158,7 +158,8 @@ export class Conversation {
       onEdit: isOpen && (reply => composer.edit(reply)),
     })
     patch(this.#notice, this.#noticeContent())
-    this.element.toggleAttribute('data-unread', state.status.last_customer_seq > state.readSeq)
+    // Either the session or the transcript can be the first to report a message.
+    this.element.toggleAttribute('data-unread', state.status.last_customer_seq > state.readSeq || state.unreadCount > 0)
     this.#trackReading()
     this.#directTyping(isOpen)
   }
