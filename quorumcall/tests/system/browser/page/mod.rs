@@ -23,6 +23,42 @@ const POP_UP_BLOCKER: &str = "(() => {
     const {open} = window
     window.open = (...how) => (navigator.userActivation.isActive ? open.apply(window, how) : null)
 })()";
+/// JavaScript function that delays about half of the page's requests, responses and server-sent
+/// events by `ms`. Events keep their order, including the error that ends a stream.
+const ADD_JITTER: &str = "ms => {
+    const delay = () => (Math.random() < 0.5 ? ms : 0)
+    const sleep = time => (time > 0 ? new Promise(done => setTimeout(done, time)) : undefined)
+    const {fetch} = window
+    window.fetch = async (...request) => {
+        await sleep(delay())
+        const response = await fetch(...request)
+        await sleep(delay())
+        return response
+    }
+    window.EventSource = class extends EventSource {
+        #delivered = Promise.resolve()
+        #isClosed = false
+        close() {
+            this.#isClosed = true
+            super.close()
+        }
+        set onerror(listener) {
+            this.addEventListener('error', listener)
+        }
+        addEventListener(type, listener) {
+            super.addEventListener(type, event => {
+                const due = performance.now() + delay()
+                this.#delivered = this.#delivered
+                    .then(() => sleep(due - performance.now()))
+                    .then(() => this.#isClosed || listener(event))
+                    .catch(reportError)
+            })
+        }
+    }
+}";
+/// Environment variable that sets the jitter, in milliseconds. Jitter exposes a test that acts
+/// before the page is ready.
+const JITTER_VAR: &str = "QUORUMCALL_PAGE_JITTER";
 /// Environment variable that names the screenshot directory.
 const SCREENSHOTS_VAR: &str = "QUORUMCALL_SCREENSHOTS";
 
@@ -81,6 +117,11 @@ impl<'a> Page<'a> {
         page.call("Page.enable", json!({}));
         let script = json!({ "source": POP_UP_BLOCKER });
         page.call("Page.addScriptToEvaluateOnNewDocument", script);
+        if let Ok(ms) = env::var(JITTER_VAR) {
+            let ms: u32 = ms.parse().expect("the jitter is a number of milliseconds");
+            let script = json!({ "source": format!("({ADD_JITTER})({ms})") });
+            page.call("Page.addScriptToEvaluateOnNewDocument", script);
+        }
         page.navigate(address);
         page
     }
