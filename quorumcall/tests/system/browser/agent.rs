@@ -13,7 +13,7 @@ use super::screens::VIEWPORTS;
 /// Waits for an offer, and answers it with the keyboard.
 pub fn answer(page: &Page<'_>) {
     page.find("button", "Answer");
-    page.press("Alt+Enter");
+    page.press_shortcut("Alt+Enter");
 }
 
 /// Answers an e-mail, adds notes, and completes the contact with the first disposition.
@@ -21,11 +21,19 @@ pub fn handle_contact(page: &Page<'_>, notes: &str) {
     answer(page);
     page.find("heading", "In progress");
     page.fill("textbox", "Notes", notes);
-    page.press("Alt+E");
+    page.press_shortcut("Alt+E");
     page.find("heading", "Wrap-up");
-    page.press("Alt+1");
-    page.press("Alt+F");
+    page.press_shortcut("Alt+1");
+    page.press_shortcut("Alt+F");
     page.find("heading", "Available");
+}
+
+/// Sends the draft of an e-mail with the keyboard. Send is disabled until the thread has loaded.
+pub fn send_draft(page: &Page<'_>) {
+    page.wait_for_script(
+        "!!document.querySelector('.panel--selected .composer .btn--primary:enabled')",
+    );
+    page.press("Ctrl+Enter");
 }
 
 /// Opens the status menu and selects its item `label`.
@@ -76,7 +84,8 @@ fn run_working_day(
         Language::Russian => ["Обед", "Решено"],
     };
     let activate_role = |key: &str, role: &str, label: &str| match use_keyboard {
-        true => anna.press(key),
+        true if ["Alt+P", "Alt+R", "1", "Enter"].contains(&key) => anna.press(key),
+        true => anna.press_shortcut(key),
         false => anna.touch(role, label),
     };
     let activate = |key: &str, button: &str| activate_role(key, "button", button);
@@ -128,10 +137,10 @@ fn run_working_day(
     ihor.wait_for_all(&["Notes so far:", "Pays on Friday."]);
     ihor.press("Enter");
     ihor.wait_for_value("Pays on Friday.");
-    ihor.press("Alt+E");
+    ihor.press_shortcut("Alt+E");
     ihor.find("heading", "Wrap-up");
-    ihor.press("Alt+1");
-    ihor.press("Alt+F");
+    ihor.press_shortcut("Alt+1");
+    ihor.press_shortcut("Alt+F");
     ihor.find("heading", "Available");
 
     // The next agent for this customer sees the earlier contact.
@@ -184,7 +193,7 @@ fn reload_and_second_tab_preserve_state() {
     borys.press("Enter");
     borys.find("heading", "In progress");
     let before = centre.agent_state("borys");
-    borys.press("Alt+W");
+    borys.press_shortcut("Alt+W");
     borys.wait_for_script("document.activeElement?.matches('textarea.notes')");
     borys.fill("textbox", "Notes", "Sends a picture.");
     borys.reload();
@@ -195,12 +204,12 @@ fn reload_and_second_tab_preserve_state() {
 
     let second = borys.open_tab(&format!("http://{}", centre.gateway.address));
     second.find("heading", "In progress");
-    second.press("Alt+H");
+    second.press_shortcut("Alt+H");
     for tab in [&second, &borys] {
         tab.find("heading", "On hold");
     }
     drop(borys);
-    second.press("Alt+H");
+    second.press_shortcut("Alt+H");
     second.find("heading", "In progress");
 
     // Signing out is rejected during a conversation.
@@ -218,7 +227,7 @@ fn consulted_colleague_takes_over_customer() {
     nina.find("button", "Answer");
     nina.press("Enter");
     nina.find("heading", "In progress");
-    nina.press("Alt+C");
+    nina.press_shortcut("Alt+C");
     nina.find("button", "Ostap");
     nina.evaluate(
         "void (window.ostap = [...document.querySelectorAll('.target')].find(one => one.textContent.includes('Ostap')))",
@@ -230,7 +239,7 @@ fn consulted_colleague_takes_over_customer() {
     ostap.wait_for_all(&["A colleague is consulting you about this customer."]);
     ostap.press("Enter");
     nina.find("button", "Complete transfer");
-    nina.press("Alt+G");
+    nina.press_shortcut("Alt+G");
     nina.find("heading", "Wrap-up");
     ostap.find("heading", "Max Example");
 }
@@ -245,11 +254,11 @@ fn agent_declines_timed_offer_logs_out_and_resumes_elsewhere() {
     solomia.wait_for_all(&["If the timer runs out"]);
     wait_for_timer(&solomia, ".call__timer", '<');
     toggle_shortcuts(&solomia);
-    solomia.press("Alt+N");
+    solomia.press_shortcut("Alt+N");
     assert!(solomia.shows("Decline"), "keyboard shortcuts are disabled");
     assert_eq!(centre.agent_state("solomia")["contacts"][0]["state"], "offered");
     toggle_shortcuts(&solomia);
-    solomia.press("Alt+N");
+    solomia.press_shortcut("Alt+N");
     solomia.find("heading", "Available");
     assert_eq!(centre.agent_state("solomia")["contacts"], json!([]));
 
@@ -289,7 +298,7 @@ fn agent_resumes_email_after_rona_and_accepts_transfers() {
     arsen.find("button", "Answer");
     arsen.press("Enter");
     arsen.find("heading", "In progress");
-    arsen.press("Alt+T");
+    arsen.press_shortcut("Alt+T");
     arsen.click("button", "Khrystyna");
     arsen.find("heading", "Wrap-up");
     khrystyna.wait_for_all(&["Transferred to you by a colleague."]);
@@ -316,9 +325,9 @@ fn screen_pop_opens_on_offer_and_with_auto_answer() {
             shown.retain(|address| address.starts_with(&centre.crm.address));
             shown == [customer.as_str()]
         });
-        yulia.press("Alt+E");
+        yulia.press_shortcut("Alt+E");
         yulia.find("heading", "Wrap-up");
-        yulia.press("Alt+F");
+        yulia.press_shortcut("Alt+F");
         yulia.find("heading", "Available");
         let requests = centre.crm.requests_for(contact).join("\n").to_lowercase();
         assert!(!requests.contains("cookie:") && !requests.contains("referer:"), "{requests}");
@@ -361,11 +370,11 @@ fn shortcuts_and_typing_affect_only_the_selected_interaction() {
         bohdana.type_text(&format!("About the {contact}."));
     }
     assert_usable(&bohdana);
-    bohdana.press("Alt+H");
+    bohdana.press_shortcut("Alt+H");
     centre.wait_for_resource("contacts/second", |it| it["state"] == "held");
     bohdana.press("Alt+ArrowDown");
     bohdana.find("heading", "Ann Example");
-    bohdana.press("Alt+E");
+    bohdana.press_shortcut("Alt+E");
     centre.wait_for_resource("contacts/first", |it| {
         it["state"] == "wrap-up" && it["notes"] == "About the first."
     });

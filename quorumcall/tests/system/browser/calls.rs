@@ -96,10 +96,10 @@ fn cycle_session(page: &Page<'_>) {
     choose_status(page, "Go offline");
     page.find("heading", "Offline");
     assert_usable(page);
-    page.press("Alt+Enter");
+    page.press_shortcut("Alt+Enter");
     page.find("heading", "Not ready");
     assert_usable(page);
-    page.press("Alt+D");
+    page.press_shortcut("Alt+D");
     inspect_dialog(page);
     choose_status(page, "My phone");
     inspect_dialog(page);
@@ -115,7 +115,7 @@ fn answer_call(page: &Page<'_>) {
 
 /// Opens a dialog with the keyboard shortcut `key`, and selects an external phone number in it.
 fn choose_external_number(page: &Page<'_>, key: &str) {
-    page.press(key);
+    page.press_shortcut(key);
     page.fill("searchbox", "Queue, colleague or number", EXTERNAL_NUMBER[0]);
     page.click("button", "External number");
 }
@@ -152,39 +152,39 @@ fn agent_changes_phone_records_call_and_schedules_callback() {
     telephones.send_command(Command::Bridged(Bridged { contact: contact.clone(), token }));
     lev.find("heading", "On call");
     assert_usable(&lev);
-    lev.press("Alt+V");
+    lev.press_shortcut("Alt+V");
     assert!(telephones.wait_for_event("is asked to record", recording_request));
     let reference = "kyiv:hotline-2".to_owned();
     telephones.send_command(Command::SetRecording(SetRecording { contact, reference }));
     lev.find("button", "Pause recording");
-    lev.press("Alt+M");
+    lev.press_shortcut("Alt+M");
     assert!(telephones.wait_for_event("is asked to mute the agent", mute_request));
     lev.find("button", "Unmute");
     assert_usable(&lev);
-    lev.press("Alt+M");
+    lev.press_shortcut("Alt+M");
     assert!(!telephones.wait_for_event("is asked to let the agent be heard", mute_request));
     lev.find("button", "Mute");
-    lev.press("Alt+V");
+    lev.press_shortcut("Alt+V");
     assert!(!telephones.wait_for_event("is asked to pause", recording_request));
     lev.find("button", "Record");
     lev.wait_for_all(&["Pause not confirmed"]);
 
-    lev.press("Alt+H");
+    lev.press_shortcut("Alt+H");
     lev.find("button", "Resume");
     assert_usable(&lev);
-    lev.press("Alt+H");
+    lev.press_shortcut("Alt+H");
     lev.find("heading", "On call");
-    lev.press("Alt+T");
+    lev.press_shortcut("Alt+T");
     inspect_dialog(&lev);
 
-    lev.press("Alt+E");
+    lev.press_shortcut("Alt+E");
     lev.find("heading", "Wrap-up");
     assert_usable(&lev);
     assert!(
         lev.shows("Solved") && !lev.shows("Broken"),
         "only this queue's dispositions are shown"
     );
-    lev.press("Alt+B");
+    lev.press_shortcut("Alt+B");
     lev.fill("textbox", "Number", "call me");
     lev.press("Enter");
     lev.wait_for_all(&["Enter a telephone number"]);
@@ -234,20 +234,20 @@ fn calls_can_be_handled_by_buttons_or_keyboard_alone() {
     answer_call(&zlata);
     switchboard.connect();
     zlata.find("heading", "On call");
-    zlata.press("Alt+H");
+    zlata.press_shortcut("Alt+H");
     // The mock PBX confirms nothing, like a connector of an earlier release.
     zlata.find("heading", "Hold not confirmed");
-    zlata.press("Alt+H");
+    zlata.press_shortcut("Alt+H");
     zlata.find("heading", "On call");
     zlata.type_text("Opens a deposit.");
     zlata.wait_for_value("Opens a deposit.");
-    zlata.press("Alt+E");
+    zlata.press_shortcut("Alt+E");
     zlata.find("heading", "Wrap-up");
     for key in ["Alt+1", "Alt+S"] {
-        zlata.press(key);
+        zlata.press_shortcut(key);
         zlata.wait_for_actions();
     }
-    zlata.press("Alt+F");
+    zlata.press_shortcut("Alt+F");
     zlata.find("heading", "Available");
     is_solved("deposit-2");
 }
@@ -258,7 +258,7 @@ fn agent_dials_out_consults_and_transfers() {
     let mut exchange = MockPbx::start(&centre.world, "exchange");
     let severyn = centre.start_agent("severyn", &centre.gateway);
     let tamara = centre.start_agent("tamara", &centre.gateway);
-    severyn.press("Alt+D");
+    severyn.press_shortcut("Alt+D");
     severyn.select_option("Queue", "Loans");
     severyn.fill("textbox", "Number", "+380 67 000 12 34");
     severyn.press("Enter");
@@ -269,11 +269,11 @@ fn agent_dials_out_consults_and_transfers() {
     assert_eq!(centre.agent_state("severyn")["contacts"][0]["contact"], customer);
 
     // Start a consultation and cancel it.
-    severyn.press("Alt+C");
+    severyn.press_shortcut("Alt+C");
     severyn.click("button", "Tamara");
     severyn.wait_for_all(&["Tamara", "Waiting for an answer"]);
     tamara.wait_for_all(&["A colleague is consulting you about this customer."]);
-    severyn.press("Alt+Q");
+    severyn.press_shortcut("Alt+Q");
     tamara.find("heading", "Available");
     assert_eq!(centre.agent_state("tamara")["contacts"], json!([]));
     severyn.wait_for_condition("no consultation", |seen| {
@@ -281,18 +281,18 @@ fn agent_dials_out_consults_and_transfers() {
     });
 
     // Start a conference, then complete the transfer.
-    severyn.press("Alt+C");
+    severyn.press_shortcut("Alt+C");
     severyn.click("button", "Tamara");
     answer_call(&tamara);
     exchange.connect();
     severyn.wait_for_all(&["Consulting; the customer hears music"]);
     assert_usable(&severyn);
-    severyn.press("Alt+J");
+    severyn.press_shortcut("Alt+J");
     exchange.wait_for_event("brings three together", conference_started);
     severyn.wait_for_all(&["In conference with you and the customer"]);
-    severyn.press("Alt+E");
+    severyn.press_shortcut("Alt+E");
     severyn.find("heading", "Wrap-up");
-    severyn.press("Alt+F");
+    severyn.press_shortcut("Alt+F");
     assert_eq!(exchange.connect(), customer);
     tamara.find("heading", "+380 67 000 12 34");
     tamara.find("heading", "On call");
@@ -304,7 +304,7 @@ fn agent_dials_out_consults_and_transfers() {
     tamara.find("heading", "Wrap-up");
 
     severyn.find("heading", "Available");
-    severyn.press("Alt+D");
+    severyn.press_shortcut("Alt+D");
     severyn
         .wait_for_script("document.querySelector('dialog[open] [name=queue]').value === 'loans'");
     severyn.press("Escape");
@@ -320,9 +320,9 @@ fn agent_dials_out_consults_and_transfers() {
     exchange.connect();
     severyn.find("heading", "+380 67 000 99 00");
     severyn.find("heading", "On call");
-    severyn.press("Alt+E");
+    severyn.press_shortcut("Alt+E");
     severyn.find("heading", "Wrap-up");
-    severyn.press("Alt+F");
+    severyn.press_shortcut("Alt+F");
     severyn.find("heading", "Available");
 
     // Consult an external party first, on a separate call.
@@ -336,7 +336,7 @@ fn agent_dials_out_consults_and_transfers() {
     choose_external_number(&severyn, "Alt+C");
     exchange.connect();
     severyn.wait_for_all(&[EXTERNAL_NUMBER[0], "Consulting; the customer hears music"]);
-    severyn.press("Alt+K");
+    severyn.press_shortcut("Alt+K");
     severyn.wait_for_all(&["Sends tones to +380 44 123 45 67"]);
     severyn.press("7");
     assert_eq!(exchange.wait_for_dtmf(1), "7");
@@ -344,7 +344,7 @@ fn agent_dials_out_consults_and_transfers() {
     severyn.find("heading", EXTERNAL_NUMBER[0]);
     severyn.press("Alt+X");
     severyn.find("heading", "+380 67 000 56 78");
-    severyn.press("Alt+G");
+    severyn.press_shortcut("Alt+G");
     assert_eq!(
         exchange.wait_for_event("lets the next one go", external_transfer),
         EXTERNAL_NUMBER[1]
@@ -367,7 +367,7 @@ fn redial_is_shown_as_unverified_with_earlier_notes() {
     centre.wait_for_resource("contacts/interrupted", |it| it["notes"] == "Refund promised.");
     pbx.send_command(Command::Interrupted(Interrupted { contact }));
     lev.find("heading", "Wrap-up");
-    lev.press("Alt+F");
+    lev.press_shortcut("Alt+F");
     lev.find("heading", "Available");
 
     pbx.enqueue_call("redial", "hotline", CUSTOMERS[0]);
@@ -403,14 +403,14 @@ fn keypad_digits_reach_only_the_pbx() {
     answer_call(&lev);
     pbx.connect();
     lev.find("heading", "On call");
-    lev.press("Alt+K");
+    lev.press_shortcut("Alt+K");
     // Pasted digits are sent in one command.
     lev.fill("textbox", "Tones sent", PIN);
     assert_eq!(pbx.wait_for_dtmf(PIN.len()), PIN);
     assert_usable(&lev);
-    lev.press("Alt+E");
+    lev.press_shortcut("Alt+E");
     lev.find("heading", "Wrap-up");
-    lev.press("Alt+F");
+    lev.press_shortcut("Alt+F");
 
     let mut events = String::new();
     while !events.contains("Closed(") {
@@ -444,11 +444,11 @@ fn agent_handles_call_through_nginx() {
     answer_call(&lev);
     pbx.connect();
     lev.find("heading", "On call");
-    lev.press("Alt+H");
+    lev.press_shortcut("Alt+H");
     lev.find("button", "Resume");
-    lev.press("Alt+H");
+    lev.press_shortcut("Alt+H");
     lev.find("heading", "On call");
-    lev.press("Alt+E");
+    lev.press_shortcut("Alt+E");
     lev.find("heading", "Wrap-up");
     centre.wait_for_resource("contacts/proxied", |contact| contact["state"] == "wrap-up");
 }

@@ -125,26 +125,26 @@ fn campaign_runs_from_a_spreadsheet_to_its_results() {
     inspect(&iryna, "campaign-preview");
     // The queue answers automatically, but a preview waits for the agent.
     iryna.find("button", "Skip");
-    iryna.press("Alt+N");
+    iryna.press_shortcut("Alt+N");
     iryna.find("heading", "Bob Example");
-    iryna.press("Alt+Enter");
+    iryna.press_shortcut("Alt+Enter");
     pbx.connect();
     iryna.wait_for_all(&["On call"]);
-    iryna.press("Alt+B");
+    iryna.press_shortcut("Alt+B");
     submit(&iryna);
-    iryna.press("Alt+1");
-    iryna.press("Alt+E");
+    iryna.press_shortcut("Alt+1");
+    iryna.press_shortcut("Alt+E");
     iryna.find("heading", "Wrap-up");
 
     olena.click("button", "Edit settings");
     olena.click("radio", "Progressive");
     submit(&olena);
-    iryna.press("Alt+F");
+    iryna.press_shortcut("Alt+F");
     pbx.connect();
     iryna.wait_for_all(&["Eve Example", "On call"]);
     iryna.click("button", "Do not call again");
     submit(&iryna);
-    iryna.press("Alt+B");
+    iryna.press_shortcut("Alt+B");
     click_submit(&iryna);
     iryna.wait_for_all(&["This number is on the do-not-call list."]);
     iryna.press("Escape");
@@ -159,9 +159,9 @@ fn campaign_runs_from_a_spreadsheet_to_its_results() {
     olena.click("button", "Pause");
     submit(&olena);
     olena.find("button", "Resume");
-    iryna.press("Alt+E");
+    iryna.press_shortcut("Alt+E");
     iryna.find("heading", "Wrap-up");
-    iryna.press("Alt+F");
+    iryna.press_shortcut("Alt+F");
 
     let callback =
         json!({ "number": "+380670000009", "queue": "retention", "notes": "About order 17" });

@@ -92,14 +92,14 @@ fn fail_over<'a>(
     let lost = Instant::now();
     take_down(kyiv);
     // No site is reachable yet for this action.
-    page.press("Alt+H");
+    page.press_shortcut("Alt+H");
     page.wait_for_condition("in Lviv, with the customer", |seen| {
         is_conversation_intact("Lviv", seen)
     });
     println!("the page recovered {:.1?} after losing its gateway", lost.elapsed());
     // On a busy machine, failover may outlast the action timeout.
     if page.shows("The action was not performed") || page.shows("The action may have succeeded") {
-        page.press("Alt+H");
+        page.press_shortcut("Alt+H");
     }
     page.find("heading", "On hold");
 

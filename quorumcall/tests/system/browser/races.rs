@@ -121,7 +121,7 @@ fn typing_goes_to_notes_regardless_of_focus() {
     bohdana.type_text(" ok");
     bohdana.wait_for_value("He wants a refund. Уточнити суму. He is the only one here ok");
     bohdana.wait_for_actions();
-    bohdana.press("Alt+F");
+    bohdana.press_shortcut("Alt+F");
     bohdana.find("heading", "Available");
     centre.wait_for_resource("contacts/enquiry-1", |it| it["resolved"] == true);
     centre.enqueue_email("enquiry-2", "enquiries", &json!({ "name": "Max Example" }));

@@ -100,7 +100,7 @@ fn answers_survive_reload_transfer_and_site_loss() {
     anna.wait_for_all(&["On which day will you pay 120.50?"]);
     assert_accessible(&anna);
     anna.screenshot("script-workspace");
-    anna.press("Alt+T");
+    anna.press_shortcut("Alt+T");
     anna.fill("searchbox", "Queue, colleague or number", "compl");
     anna.click("button", "Complaints");
     anna.find("heading", "Wrap-up");
@@ -123,9 +123,9 @@ fn answers_survive_reload_transfer_and_site_loss() {
     ihor.wait_for_script(
         "document.querySelector('.choice:has(:checked) bdi')?.textContent === 'Solved'",
     );
-    ihor.press("Alt+E");
+    ihor.press_shortcut("Alt+E");
     ihor.find("heading", "Wrap-up");
-    ihor.press("Alt+F");
+    ihor.press_shortcut("Alt+F");
 
     centre.wait_for_resource("contacts/debt", |contact| contact["script"].is_object());
     let record = centre.get("contacts/debt");

@@ -120,28 +120,28 @@ fn agent_works_a_shift_by_keyboard_through_site_loss() {
     pbx.connect();
     reach(&page, "On call");
     page.type_text("a faster plan.");
-    page.press("Alt+K");
+    page.press_shortcut("Alt+K");
     page.find("textbox", "Tones sent");
     page.type_text("1x10#");
     assert_eq!(pbx.wait_for_dtmf(4), "110#");
     assert_accessible(&page);
     page.press("Escape");
-    page.press("Alt+H");
+    page.press_shortcut("Alt+H");
     reach(&page, "Hold not confirmed");
     pbx.confirm_hold(true);
     reach(&page, "On hold");
-    page.press("Alt+H");
+    page.press_shortcut("Alt+H");
     centre.wait_for_resource("contacts/call", |it| it["state"] == "connected");
     pbx.confirm_hold(false);
     page.wait_for_exact_text("state", "On call");
-    page.press("Alt+T");
+    page.press_shortcut("Alt+T");
     page.find("button", "Front desk");
     assert_accessible(&page);
     page.press("Escape");
     pbx.send_command(Command::HangUp(HangUp { contact: "call".to_owned() }));
     reach(&page, "Wrap-up");
-    page.press("Alt+1");
-    page.press("Alt+F");
+    page.press_shortcut("Alt+1");
+    page.press_shortcut("Alt+F");
     centre.wait_for_resource("contacts/call", |it| {
         it["disposition"] == "upgraded" && it["notes"] == "He wants a faster plan."
     });
@@ -184,7 +184,7 @@ fn agent_works_a_shift_by_keyboard_through_site_loss() {
     page.call("Network.enable", json!({}));
     page.call("Network.setBypassServiceWorker", json!({ "bypass": true }));
     page.call("Network.setCacheDisabled", json!({ "cacheDisabled": true }));
-    page.press("Alt+D");
+    page.press_shortcut("Alt+D");
     page.find("combobox", "Queue");
     assert_accessible(&page);
     page.press("Escape");
@@ -193,9 +193,9 @@ fn agent_works_a_shift_by_keyboard_through_site_loss() {
     assert_accessible(&page);
     page.press("1");
     page.wait_for_all(&["Next: Lunch"]);
-    page.press("Alt+E");
+    page.press_shortcut("Alt+E");
     reach(&page, "Wrap-up");
-    page.press("Alt+F");
+    page.press_shortcut("Alt+F");
     reach(&page, "Lunch");
     page.wait_for_all(&["Max Example", "Before. During."]);
 

@@ -72,7 +72,7 @@ fn only_the_assigned_agent_plays_a_voicemail_and_calls_back() {
     let status = "fetch('/v1/contacts/vm-1/voicemail').then(response => response.status)";
     assert_eq!([iryna.evaluate(status), anna.evaluate(status)], [200, 404]);
 
-    iryna.press("Alt+B");
+    iryna.press_shortcut("Alt+B");
     iryna.wait_for_value("+380 67 000 45 67");
     iryna.press("Enter");
     exchange.connect();

@@ -6,6 +6,7 @@ use mail_parser::MimeHeaders;
 use phone_lab::network::run_isolated;
 
 use super::{ACKNOWLEDGEMENT, MailCentre, PASSWORD};
+use crate::browser::agent::send_draft;
 use crate::browser::page::Page;
 use crate::world::text;
 
@@ -20,13 +21,13 @@ const ATTACH_FILE: &str = r"{
 /// Accepts the mail with `text`.
 pub(super) fn answer(agent: &Page<'_>, text: &str) {
     agent.find("button", "Answer");
-    agent.press("Alt+Enter");
+    agent.press_shortcut("Alt+Enter");
     agent.wait_for_all(&[text]);
 }
 
 pub(super) fn reply(agent: &Page<'_>, text: &str) {
     agent.fill("textbox", "Reply", text);
-    agent.press("Ctrl+Enter");
+    send_draft(agent);
 }
 
 #[test]

@@ -35,9 +35,9 @@ fn sampled_mail_is_scored_beside_its_messages() {
         answer(&anna, QUESTION);
         reply(&anna, REPLY);
         anna.wait_for_script("!!document.querySelector('.message[data-status=sent]')");
-        anna.press("Alt+E");
+        anna.press_shortcut("Alt+E");
         anna.find("heading", "Wrap-up");
-        anna.press("Alt+F");
+        anna.press_shortcut("Alt+F");
         let message = centre.wait_for_message("Monday");
         let record = format!("contacts/{}", message["contact"].as_str().expect("an id"));
         centre.fixture.wait_for_resource(&record, |contact| contact["state"] == "closed");

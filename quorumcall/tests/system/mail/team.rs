@@ -6,7 +6,7 @@ use rustix::process::Signal;
 
 use super::servers::MailServers;
 use super::{MailCentre, wait_until};
-use crate::browser::agent::{answer, sign_out};
+use crate::browser::agent::{answer, send_draft, sign_out};
 use crate::browser::axe::assert_accessible;
 use crate::browser::fixture::WebFixture;
 use crate::browser::page::Page;
@@ -29,8 +29,7 @@ fn configure(centre: &MailCentre) -> String {
 
 fn send(page: &Page<'_>, text: &str) {
     page.fill("textbox", "Reply", text);
-    page.wait_for_script("document.querySelector('.composer .btn--primary:enabled') !== null");
-    page.press("Ctrl+Enter");
+    send_draft(page);
     page.wait_for_all(&[text]);
 }
 

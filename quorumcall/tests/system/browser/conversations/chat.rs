@@ -88,7 +88,7 @@ fn agent_handles_two_chats_and_switches_to_a_call() {
     wait_for_draft(&marta, "We have refunded the delivery fee because of the delay.");
 
     let mut exchange = MockPbx::start(&centre.world, "exchange");
-    marta.press("Alt+U");
+    marta.press_shortcut("Alt+U");
     marta.wait_for_value("+380 67 000 12 34");
     marta.select_option("Queue", "Help desk");
     marta.press("Enter");

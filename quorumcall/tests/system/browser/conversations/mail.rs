@@ -8,7 +8,7 @@ use test_support::ClusterPermit;
 
 use super::customer::Customer;
 use super::{start_centre, wait_for_draft, wait_for_transcript};
-use crate::browser::agent::{answer, sign_out};
+use crate::browser::agent::{answer, send_draft, sign_out};
 use crate::browser::axe::assert_accessible;
 use crate::browser::layout::assert_usable;
 use crate::browser::page::Page;
@@ -102,7 +102,7 @@ fn only_one_agent_answers_a_mail_and_drafts_survive() {
     marta.reload();
     wait_for_draft(&marta, "Dear Vasyl,\n");
     marta.type_text("OK");
-    marta.press("Ctrl+Enter");
+    send_draft(&marta);
     marta.wait_for_all(&["Awaiting delivery"]);
     vasyl.report_delivery(&contact, 3, Some("552 Mailbox full"));
     marta.wait_for_all(&["Not delivered", "552 Mailbox full"]);
@@ -111,7 +111,7 @@ fn only_one_agent_answers_a_mail_and_drafts_survive() {
     marta.screenshot("conversation-mail");
 
     // A consulted colleague can read the transcript, and a transfer moves the right to reply.
-    marta.press("Alt+C");
+    marta.press_shortcut("Alt+C");
     marta.click("button", "Oleh");
     answer(&oleh);
     oleh.click("button", "Show transcript");
@@ -142,9 +142,9 @@ fn only_one_agent_answers_a_mail_and_drafts_survive() {
     wait_for_transcript(&oleh, &[REQUEST, "It is urgent.", FIRST_REPLY, SECOND_REPLY]);
     vasyl.report_delivery(&contact, 4, None);
     oleh.wait_for_script("document.querySelector('[data-status=sent] .attachment') !== null");
-    oleh.press("Alt+E");
+    oleh.press_shortcut("Alt+E");
     oleh.find("heading", "Wrap-up");
-    oleh.press("Alt+F");
+    oleh.press_shortcut("Alt+F");
     oleh.find("heading", "Available");
 
     // The customer's next chat leads to the mail's transcript.
@@ -178,12 +178,12 @@ fn released_mail_is_answered_and_its_bounced_reply_returns() {
     let contact = vasyl.write("It is urgent.");
     answer(&marta);
     marta.fill("textbox", "Reply", SECOND_REPLY);
-    marta.press("Ctrl+Enter");
+    send_draft(&marta);
     wait_for_transcript(&marta, &[REQUEST, "It is urgent.", SECOND_REPLY]);
     vasyl.report_delivery(&contact, 3, None);
-    marta.press("Alt+E");
+    marta.press_shortcut("Alt+E");
     marta.find("heading", "Wrap-up");
-    marta.press("Alt+F");
+    marta.press_shortcut("Alt+F");
     marta.find("heading", "Available");
     marta.click("button", "Show transcript");
     marta.wait_for_all(&[SECOND_REPLY]);

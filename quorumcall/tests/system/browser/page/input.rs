@@ -79,6 +79,17 @@ impl Page<'_> {
         }
     }
 
+    /// Presses the workspace shortcut `keys`, such as `Alt+E`, once its control is visible, enabled
+    /// and idle, and no dialog is open. The workspace ignores the shortcut until then.
+    pub fn press_shortcut(&self, keys: &str) {
+        let key = keys.strip_prefix("Alt+").expect("the shortcut starts with Alt");
+        self.wait_for_script(&format!(
+            "[...document.querySelectorAll('[data-key=\"{key}\"]:not(:disabled, [aria-busy=true])')]
+                .some(control => control.checkVisibility()) && !document.querySelector('dialog:modal')"
+        ));
+        self.press(keys);
+    }
+
     /// Types `text` key by key into the focused element.
     pub fn type_text(&self, text: &str) {
         for character in text.chars() {

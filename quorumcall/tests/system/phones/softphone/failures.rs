@@ -118,6 +118,10 @@ fn conversation_survives_page_laptop_and_gateway_failures() {
         // A reload preserves mute and hold.
         anna.perform("Mute");
         call.until_silent().await;
+        // The softphone mutes itself at once, but only the cluster's state survives a reload.
+        centre
+            .cli()
+            .watch_until(&["contact", "show", &contact], |json| json["live"]["muted"] == true);
         anna.reload();
         anna.until_hears(CUSTOMER);
         assert!(call.audible_voices().await.is_empty());

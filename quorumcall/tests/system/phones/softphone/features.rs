@@ -94,7 +94,7 @@ fn agent_dials_out_is_monitored_and_takes_campaign_call() {
         let olena = laptops[1].sign_in(&centre, &kyiv);
         let anna = laptops[0].start_shift(&centre, &kyiv);
 
-        anna.press("Alt+D");
+        anna.press_shortcut("Alt+D");
         anna.select_option("Queue", "Support");
         anna.fill("textbox", "Number", "+380 67 000 12 34");
         anna.press("Enter");

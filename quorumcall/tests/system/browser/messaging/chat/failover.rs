@@ -73,9 +73,9 @@ fn transcripts_are_equal_after_site_gateway_and_connection_failures() {
     check_transcripts(5);
 
     set_offline(&widget, true);
+    widget.evaluate(LOSE_RESPONSES);
     both_write(6);
     widget.wait_for_text("Reconnecting");
-    widget.evaluate(LOSE_RESPONSES);
     set_offline(&widget, false);
     widget.wait_for_script("lost >= 2");
     both_write(7);
