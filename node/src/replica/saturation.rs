@@ -6,6 +6,10 @@ use std::time::Duration;
 use openraft_rt::{AsyncRuntime, Instant as _};
 use tokio::sync::Notify;
 
+/// The ratio of run-queue time to running time above which the cores are saturated. Under
+/// `quorumcall bench` on 2 cores, the ratio is about 2, but below 1 for one write in ten.
+const SATURATED_RATIO: f64 = 0.25;
+
 /// The segment writer's load, for one background task that yields to the writer.
 #[derive(Default)]
 pub(crate) struct WriterLoad {
@@ -48,17 +52,17 @@ impl SchedulerTimes {
         Some(Self { running: fields.next()??, runnable: fields.next()?? })
     }
 
-    /// Returns whether the thread waited for longer than it ran in the `duration` since `before`.
+    /// Returns whether the thread exceeded [`SATURATED_RATIO`] in the `duration` since `before`.
     fn shows_saturation(self, before: Self, duration: Duration) -> bool {
         // No time passes during simulated work, so a simulation never depends on the real scheduler.
         let runnable = self.runnable.saturating_sub(before.runnable).min(duration);
         let running = self.running.saturating_sub(before.running);
         tracing::debug!(?duration, ?running, ?runnable, "measured the wait for a core");
-        runnable > running
+        runnable > running.mul_f64(SATURATED_RATIO)
     }
 }
 
-/// Runs `work`, and also returns whether it waited for a core for longer than it ran.
+/// Runs `work`, and also returns whether its wait for a core shows saturation.
 pub(super) fn detect_saturation<RT: AsyncRuntime, T>(work: impl FnOnce() -> T) -> (T, bool) {
     let (started_at, before) = (RT::Instant::now(), SchedulerTimes::of_current_thread());
     let result = work();
@@ -79,7 +83,8 @@ mod tests {
                 .shows_saturation(times("500 500 1\n"), Duration::from_nanos(nanoseconds))
         };
         assert!(is_saturated("600 700 9\n", 300));
-        assert!(!is_saturated("600 550 9\n", 900), "the thread waited for the disk");
+        assert!(is_saturated("600 550 9\n", 150), "the scheduler favoured the woken thread");
+        assert!(!is_saturated("600 510 9\n", 900), "the thread waited for the disk");
         assert!(!is_saturated("600 700 9\n", 0), "no virtual time has passed");
     }
 }
