@@ -83,7 +83,7 @@ mod tests {
                 .shows_saturation(times("500 500 1\n"), Duration::from_nanos(nanoseconds))
         };
         assert!(is_saturated("600 700 9\n", 300));
-        assert!(is_saturated("600 550 9\n", 150), "the scheduler favoured the woken thread");
+        assert!(is_saturated("600 550 9\n", 150), "the thread waited half as long as it ran");
         assert!(!is_saturated("600 510 9\n", 900), "the thread waited for the disk");
         assert!(!is_saturated("600 700 9\n", 0), "no virtual time has passed");
     }

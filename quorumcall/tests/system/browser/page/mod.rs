@@ -56,8 +56,8 @@ const ADD_JITTER: &str = "ms => {
         }
     }
 }";
-/// Environment variable that sets the jitter, in milliseconds. Jitter exposes a test that acts
-/// before the page is ready.
+/// Environment variable that sets the jitter, in milliseconds. Jitter exposes races between a
+/// test and its page.
 const JITTER_VAR: &str = "QUORUMCALL_PAGE_JITTER";
 /// Environment variable that names the screenshot directory.
 const SCREENSHOTS_VAR: &str = "QUORUMCALL_SCREENSHOTS";

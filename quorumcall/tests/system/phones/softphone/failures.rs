@@ -118,7 +118,7 @@ fn conversation_survives_page_laptop_and_gateway_failures() {
         // A reload preserves mute and hold.
         anna.perform("Mute");
         call.until_silent().await;
-        // The softphone mutes itself at once, but only the cluster's state survives a reload.
+        // Muting is local until it is committed, and a reload restores only committed state.
         centre
             .cli()
             .watch_until(&["contact", "show", &contact], |json| json["live"]["muted"] == true);
