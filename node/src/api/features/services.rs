@@ -2,7 +2,8 @@
 
 use std::time::Duration;
 
-use acd::features::service_health::GatewayHealth;
+use acd::event::SiteState;
+use acd::features::service_health::{GatewayHealth, ServiceKind};
 use acd::ids::{PrincipalId, SiteId};
 use acd::level;
 use acd::rejection::Rejection;
@@ -41,10 +42,12 @@ pub(super) const SECTIONS: &[SessionSection] = &[];
 pub(super) const GAUGES: &[StateGauge] = &[
     StateGauge {
         name: "quorumcall_services_failing",
-        help: "Number of failing external services, counted once per gateway.",
+        help: "Number of failing external services, counted once per gateway. Excludes the PBX and \
+               trunks of a drained site.",
         read: |centre| {
-            let services = centre.gateways().flat_map(|gateway| &gateway.services);
-            services.filter(|service| service.state.is_failing()).count()
+            let count =
+                |it: &GatewayHealth| count_failing(it, centre.site(&it.site).map(|it| it.state));
+            centre.gateways().map(count).sum()
         },
     },
     StateGauge {
@@ -137,6 +140,15 @@ impl<RT: AsyncRuntime> Services for ServiceHealthApi<RT> {
     }
 }
 
+/// Counts a gateway's failing services. A site is drained for PBX maintenance, so its telephony is
+/// then expected to be down.
+fn count_failing(gateway: &GatewayHealth, site: Option<SiteState>) -> usize {
+    let is_expected = |kind| {
+        site == Some(SiteState::Drained) && matches!(kind, ServiceKind::Pbx | ServiceKind::Trunk)
+    };
+    gateway.services.iter().filter(|it| it.state.is_failing() && !is_expected(it.kind)).count()
+}
+
 /// Adds the errors and backlogs in the heartbeats of `processes` to a gateway's replicated health.
 fn gateway_status(gateway: &GatewayHealth, processes: &[ProcessReport]) -> api::GatewayStatus {
     let reported = merge_services(processes);
@@ -154,5 +166,27 @@ fn gateway_status(gateway: &GatewayHealth, processes: &[ProcessReport]) -> api::
         processes: gateway.processes,
         silent_since_ms: gateway.silent_since.map(|since| since.0),
         services: services.collect(),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use acd::features::service_health::{ServiceHealth, ServiceName, ServiceState};
+    use acd::time::LogTime;
+
+    use super::*;
+
+    #[test]
+    fn telephony_of_a_drained_site_is_not_counted_as_failing() {
+        let (site, principal) = (SiteId::new("kyiv").unwrap(), PrincipalId::new("pbx").unwrap());
+        let mut gateway = GatewayHealth::new(site, principal);
+        for kind in [ServiceKind::Pbx, ServiceKind::Trunk, ServiceKind::InboxReceive] {
+            let name = ServiceName::new("main").unwrap();
+            let failing = ServiceHealth::new(kind, name, ServiceState::Credentials, LogTime(0));
+            gateway.services.push(failing);
+        }
+        assert_eq!(count_failing(&gateway, Some(SiteState::Active)), 3);
+        assert_eq!(count_failing(&gateway, Some(SiteState::Draining)), 3);
+        assert_eq!(count_failing(&gateway, Some(SiteState::Drained)), 1);
     }
 }
