@@ -137,6 +137,7 @@ recover-survivor-other-epoch = { $file } is from a different epoch: the cluster 
 recover-survivor-same-node = { $file } belongs to node { $node }, the node being recovered
 recover-unfinished-cause = a recovery in { $file } was interrupted
 restore-add-sites = to add the other sites: quorumcall cluster join-token --site SITE --role voter
+restore-add-sites-serve = or, to add complete sites for `quorumcall serve`: quorumcall cluster join-token --site SITE --serve
 restore-admin-identity = { $file } is { $admin }'s identity; create the others with quorumcall-node issue
 restore-bad-backup = cannot restore { $file }
 restore-bad-erasure-list = { $file } is not a valid list of erased customers; nothing was created

@@ -137,6 +137,7 @@ recover-survivor-other-epoch = { $file } — из другой эпохи кла
 recover-survivor-same-node = { $file } принадлежит узлу { $node }, на котором выполняется восстановление
 recover-unfinished-cause = восстановление в { $file } было прервано
 restore-add-sites = чтобы добавить остальные площадки: quorumcall cluster join-token --site SITE --role voter
+restore-add-sites-serve = или, чтобы добавить полные площадки `quorumcall serve`: quorumcall cluster join-token --site SITE --serve
 restore-admin-identity = { $file } — удостоверение { $admin }; остальные создаст quorumcall-node issue
 restore-bad-backup = невозможно восстановить { $file }
 restore-bad-erasure-list = { $file } — не список стёртых клиентов; ничего не создано

@@ -137,6 +137,7 @@ recover-survivor-other-epoch = { $file } — з іншої епохи класт
 recover-survivor-same-node = { $file } належить вузлу { $node }, на якому виконується відновлення
 recover-unfinished-cause = відновлення в { $file } було перервано
 restore-add-sites = щоб додати інші майданчики: quorumcall cluster join-token --site SITE --role voter
+restore-add-sites-serve = або, щоб додати повні майданчики `quorumcall serve`: quorumcall cluster join-token --site SITE --serve
 restore-admin-identity = { $file } — посвідчення { $admin }; інші створить quorumcall-node issue
 restore-bad-backup = неможливо відновити { $file }
 restore-bad-erasure-list = { $file } — не список стертих клієнтів; нічого не створено

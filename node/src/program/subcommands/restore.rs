@@ -116,7 +116,7 @@ fn try_restore(arguments: &RestoreArguments) -> Result<(), Failure> {
         detail(&tr!("restore-unknown-site-warning", site, sites = join(&restored.sites)));
     }
     detail(&tr!("recover-start-hint", data));
-    if let Some(dir) = site_dir {
+    if let Some(dir) = &site_dir {
         detail(&tr!("restore-serve-hint", dir = dir.display()));
     }
     if erased.is_none() {
@@ -138,6 +138,9 @@ fn try_restore(arguments: &RestoreArguments) -> Result<(), Failure> {
     });
     detail(tr!("restore-apply-configuration"));
     detail(tr!("restore-add-sites"));
+    if site_dir.is_some() {
+        detail(tr!("restore-add-sites-serve"));
+    }
     detail(tr!("restore-old-nodes-rejected"));
     detail(tr!("restore-old-nodes-rejoin"));
     Ok(())
