@@ -28,7 +28,7 @@ pub struct Arguments {
 /// Subcommand to run.
 #[derive(Subcommand)]
 pub enum Command {
-    /// Run a node in the foreground, first joining or bootstrapping a cluster if necessary
+    /// Run a node in the foreground, first joining or bootstrapping a cluster if necessary.
     ///
     /// Runs the node in the data directory. With an empty directory, joins with the token file,
     /// bootstraps a cluster if permitted, or else waits for the token file.

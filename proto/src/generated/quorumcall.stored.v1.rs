@@ -12297,7 +12297,7 @@ pub mod transfer_target {
         /// An agent. The contact waits for that agent in its current queue.
         #[prost(string, tag = "2")]
         Agent(::prost::alloc::string::String),
-        /// An external number: 2-32 digits with an optional leading `+`. Only for transferring calls, not for consultations.
+        /// An external number: 2-32 digits with an optional leading `+`. Only for calls.
         /// Since feature level 3.
         #[prost(string, tag = "3")]
         Number(::prost::alloc::string::String),

@@ -28,7 +28,7 @@ pub enum GatewayVerb {
         #[command(flatten)]
         run: RunOptions,
     },
-    /// Connect the local Asterisk or FreePBX, move FreePBX queues, or undo the setup
+    /// Connect the local Asterisk or FreePBX, move FreePBX queues, or undo the setup.
     ///
     /// Inspects the running Asterisk and shows a plan. Writes only its own files and `#include`
     /// lines, and does not contact a cluster. Later runs default to the options of earlier ones.

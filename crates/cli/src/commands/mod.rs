@@ -197,7 +197,7 @@ nouns! {
     /// Show, export or erase a customer's records.
     #[command(subcommand)]
     Customer(CustomerVerb),
-    /// Manage single-file backups of the cluster.
+    /// Manage backups of the cluster.
     #[command(subcommand)]
     Snapshot(SnapshotVerb),
     /// Manage certificates, keys and passwords of users and clients.

@@ -17,7 +17,7 @@ pub struct ApplyArgs {
     #[arg(short, long, value_name = "FILE")]
     pub file: PathBuf,
     /// Also remove objects that are not in the file, such as agents, queues, flows and scripts.
-    /// Objects in use are kept and listed.
+    /// Stops with an error at an object that is in use.
     #[arg(long)]
     pub prune: bool,
     /// Apply without confirmation. Not sufficient if --prune would remove more than half of the

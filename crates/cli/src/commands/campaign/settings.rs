@@ -78,7 +78,8 @@ pub(super) struct SettingsArgs {
     /// Key with which the customer of an abandoned call opts out of marketing calls.
     #[arg(long, value_name = "KEY")]
     opt_out_key: Option<String>,
-    /// Detect answering machines, and count this share of them as abandoned people, such as 10%. Initially `off`.
+    /// Detect answering machines, and count this share of them as abandoned people, such as 10%,
+    /// at most 50%. Initially `off`.
     #[arg(long, value_name = "PERCENT", value_parser = parse_detection)]
     detect_machines: Option<MachineError>,
     /// Number of the queue's agents to keep available for inbound contacts. Initially `auto`: a

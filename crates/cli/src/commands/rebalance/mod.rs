@@ -103,10 +103,10 @@ enum RebalanceVerb {
 
 #[derive(Debug, Args)]
 struct AgentsArgs {
-    /// Queue that needs capacity.
+    /// Queue that needs capacity, and that the agents join.
     #[arg(value_parser = parse_queue)]
     queue: QueueId,
-    /// Agents to move.
+    /// Agents to move or return.
     #[arg(value_name = "AGENT", value_parser = parse_agent, required = true)]
     agents: Vec<AgentId>,
 }
@@ -120,7 +120,8 @@ struct Length {
 
 #[derive(Debug, Args)]
 struct Expiry {
-    /// Restore the routing after this time. Default: the change is permanent.
+    /// Restore the routing after this time. Default: the change lasts until it is undone, or until
+    /// the next `quorumcall apply`.
     #[arg(long = "for", value_name = "DURATION", value_parser = parse_duration)]
     length: Option<Millis>,
 }

@@ -63,7 +63,7 @@ pub struct DemoArgs {
     /// Output format of the summary; `json` implies --headless.
     #[arg(short, long, value_parser = Output::without_markdown(), default_value = "table")]
     pub output: Output,
-    /// Number of agents; fewer agents make tests lighter.
+    /// Maximum number of agents, out of the 60 in the demo. Fewer agents make tests lighter.
     #[arg(long, value_name = "N", hide = true, default_value_t = AGENTS_MAX, value_parser = clap::value_parser!(u8).range(1..))]
     pub agents: u8,
     /// Print only problems on standard error.
