@@ -66,7 +66,9 @@ fn command_lines_parse() {
     for (page, block) in code_blocks(&["", "sh", "bash", "console"]) {
         for words in simplify_shell(&block).lines().filter_map(shlex::split) {
             let is_separator = |word: &String| {
-                ["$", "sudo"].contains(&word.as_str())
+                // A prompt may name its host, as in `kyiv$`.
+                word.ends_with('$')
+                    || word == "sudo"
                     || word.trim_start_matches('2').starts_with(['|', '&', '<', '>'])
             };
             for command in words
