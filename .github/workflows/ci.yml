@@ -22,8 +22,8 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 60
     container: &privileged
-      # .ci/install needs Debian and root. The Rust version is fixed, so that new lints do not fail unrelated changes.
-      image: &image rust:1.95-bookworm
+      # .ci/install needs Debian and root. The Rust version is that of Cargo.toml, so new lints do not fail unrelated changes.
+      image: &image rust:1.100-bookworm
       # Tests create network namespaces, mount file systems and trace processes. --init reaps the processes that they kill.
       options: --privileged --init --shm-size 1g
     steps:
@@ -84,19 +84,6 @@ jobs:
           workspaces: . -> target/lint
       - run: .ci/lint
 
-  minimum-rust:
-    runs-on: ubuntu-latest
-    timeout-minutes: 30
-    steps:
-      - *checkout
-      - name: Install the rust-version of Cargo.toml
-        run: |
-          version=$(sed -n 's/^rust-version = "\(.*\)"/\1/p' Cargo.toml)
-          rustup toolchain install "$version" --profile minimal
-          rustup default "$version"
-      - uses: Swatinem/rust-cache@v2
-      - run: cargo check --workspace --all-targets --locked
-
   # Builds on Debian 12, the oldest supported system, and without a cache.
   package:
     if: github.ref_type == 'tag'
@@ -126,7 +113,7 @@ jobs:
           if-no-files-found: error
 
   release:
-    needs: [test, system, lint, minimum-rust, package]
+    needs: [test, system, lint, package]
     runs-on: ubuntu-latest
     timeout-minutes: 10
     permissions:

@@ -15,6 +15,9 @@ use fluent_syntax::ast::{
 };
 use fluent_syntax::unicode::unescape_unicode_to_string;
 
+// Only enables features; see the workspace's `Cargo.toml`.
+use regex_automata as _;
+
 const DIRECTORY: &str = "texts/en";
 /// The Fluent files whose messages arrive at run time as formatted English, and are identified by
 /// matching that text against their templates.

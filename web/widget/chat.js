@@ -219,7 +219,7 @@ export class Chat {
   async #flush() {
     if (this.#isSending) return
     this.#isSending = true
-    for (let failures = 0; ; ) {
+    for (let failures = 0; ;) {
       const message = this.tab.outbox.find(({isStored}) => !isStored)
       if (!message) break
       const result = await this.#post('messages', {

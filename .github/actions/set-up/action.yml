@@ -12,7 +12,7 @@ runs:
     # The web app's tests need a newer Node.js than Debian 12 has.
     - uses: actions/setup-node@v5
       with:
-        node-version: 24
+        node-version: 26
     - uses: mamba-org/setup-micromamba@v2
       with:
         init-shell: none

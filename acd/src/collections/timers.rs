@@ -157,8 +157,8 @@ impl Heap {
             let first = at * ARITY + 1;
             let last = (first + ARITY).min(self.entries.len());
             let (mut least, mut before) = (at, rank);
-            for child in first..last {
-                let rank = self.entries[child].rank();
+            for (child, candidate) in self.entries[..last].iter().enumerate().skip(first) {
+                let rank = candidate.rank();
                 if rank < before {
                     (least, before) = (child, rank);
                 }

@@ -79,60 +79,74 @@ macro_rules! slug_type {
 
 slug_type!(
     /// Id of a queue.
-    QueueId, "queue"
+    QueueId,
+    "queue"
 );
 slug_type!(
     /// Id of an agent, which is also the principal that the agent logs in as.
-    AgentId, "agent"
+    AgentId,
+    "agent"
 );
 slug_type!(
     /// Id of a site.
-    SiteId, "site"
+    SiteId,
+    "site"
 );
 slug_type!(
     /// Id of a team of agents. Teams are not created explicitly: a team exists as long as the
     /// configuration refers to it.
-    TeamId, "team"
+    TeamId,
+    "team"
 );
 slug_type!(
     /// Id of a skill.
-    SkillId, "skill"
+    SkillId,
+    "skill"
 );
 slug_type!(
     /// Id of a calendar of opening hours.
-    CalendarId, "calendar"
+    CalendarId,
+    "calendar"
 );
 slug_type!(
     /// Id of a reason or disposition code.
-    ChoiceId, "choice"
+    ChoiceId,
+    "choice"
 );
 slug_type!(
     /// Id of a webhook.
-    WebhookId, "webhook"
+    WebhookId,
+    "webhook"
 );
 slug_type!(
     /// Id of a prompt: audio that callers hear, in one or more languages.
-    PromptId, "prompt"
+    PromptId,
+    "prompt"
 );
 slug_type!(
     /// Id of an outbound campaign.
-    CampaignId, "campaign"
+    CampaignId,
+    "campaign"
 );
 slug_type!(
     /// Id of an inbox: a chat widget, a mailbox, a bot or a messenger adapter.
-    InboxId, "inbox"
+    InboxId,
+    "inbox"
 );
 slug_type!(
     /// Id of an imported do-not-call list.
-    ImportId, "do-not-call list"
+    ImportId,
+    "do-not-call list"
 );
 slug_type!(
     /// An event type or a prefix of event types, such as `contact.closed` or `agent`.
-    EventName, "event"
+    EventName,
+    "event"
 );
 slug_type!(
     /// Name of an authenticated user or machine.
-    PrincipalId, "principal"
+    PrincipalId,
+    "principal"
 );
 
 /// Returns the first 64 characters of an invalid string for an error message. Characters other than

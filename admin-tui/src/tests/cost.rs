@@ -153,7 +153,8 @@ fn measure_cost(key: &str) -> Cost {
 #[test]
 fn incremental_updates_reproduce_each_frame() {
     let size = (200, 50);
-    let parser = RefCell::new(vt100::Parser::new(size.1, size.0, 0));
+    let parser =
+        RefCell::new(vt100::Parser::new(size.1.try_into().unwrap(), size.0.try_into().unwrap(), 0));
     let mut screen = Screen::new(Emulator(&parser), size);
     let mut session = Session::new(Appearance::new(Theme::Default, true), size);
     let mut draw = |session: &Session| {
@@ -171,7 +172,10 @@ fn incremental_updates_reproduce_each_frame() {
             draw(&session);
         }
     }
-    parser.borrow_mut().screen_mut().set_size(24, 80);
+    parser
+        .borrow_mut()
+        .screen_mut()
+        .set_size(vt100::Parser::DEFAULT_ROWS, vt100::Parser::DEFAULT_COLS);
     session.deliver(Message::Resized(80, 24));
     draw(&session);
 }

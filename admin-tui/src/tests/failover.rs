@@ -64,7 +64,7 @@ fn snapshot_after(after_ms: u64, wait_ms: u64) -> api::FollowResponse {
     answer.freshness.as_mut().expect("freshness").now_ms = drill().started_ms + after_ms;
     for queue in &mut answer.queues {
         queue.stranded = 0;
-        queue.oldest_wait_ms = Some(wait_ms).filter(|_| queue.waiting > 0);
+        queue.oldest_wait_ms = (queue.waiting > 0).then_some(wait_ms);
     }
     answer
 }

@@ -196,7 +196,7 @@ fn capture_output(action: impl FnOnce(&mut Screen<&mut Vec<u8>>) -> io::Result<(
 
 #[test]
 fn mouse_capture_is_enabled_and_released() {
-    let mut terminal = vt100::Parser::new(24, 80, 0);
+    let mut terminal = vt100::Parser::default();
     let mut mode = |bytes: Vec<u8>| {
         terminal.process(&bytes);
         terminal.screen().mouse_protocol_mode()

@@ -36,8 +36,8 @@ pub(super) fn position(model: &Model) -> RichText {
         View::Resilience => {
             let failures = &model.resilience.matrix.as_ref()?.response.failures;
             let is_weak = single_points_of_failure(failures).next().is_some();
-            Some(rich(summarise(failures), if is_weak { Tone::Warning } else { Tone::Good }))
-                .filter(|_| model.overdue_age().is_none())
+            let tone = if is_weak { Tone::Warning } else { Tone::Good };
+            model.overdue_age().is_none().then(|| rich(summarise(failures), tone))
         }
         View::Contacts(queue) => {
             let queue = dashboard.queue(queue).filter(|queue| !queue.open)?;

@@ -46,12 +46,11 @@ pub(super) fn link_daemon(binary: &Path) -> Result<PathBuf, RunError> {
     }
 }
 
-/// Returns `target/PROFILE`, which contains `chaos-tests` and, in `deps`, the test executables.
+/// Returns `target/PROFILE`, which contains `chaos-tests` and, in `build/PACKAGE/HASH/out`,
+/// the test executables.
 fn build_dir() -> io::Result<PathBuf> {
     let mut dir = env::current_exe()?;
     dir.pop();
-    if dir.ends_with("deps") {
-        dir.pop();
-    }
-    Ok(dir)
+    let build = dir.ancestors().nth(3).filter(|it| dir.ends_with("out") && it.ends_with("build"));
+    Ok(build.and_then(Path::parent).unwrap_or(&dir).to_owned())
 }

@@ -238,7 +238,7 @@ impl<T: Transport> Desktop<T> {
                 let _ = self.send::<RT>(AgentCommand::OpenMedium { agent, epoch, medium }).await;
             }
             DesktopAction::UsePhone => {
-                let phone = Some(self.phone.clone()).filter(|_| self.client.rng.percent(70));
+                let phone = self.client.rng.percent(70).then(|| self.phone.clone());
                 let alone = self.client.rng.percent(40);
                 let _ =
                     self.send::<RT>(AgentCommand::UsePhone { agent, epoch, phone, alone }).await;

@@ -79,7 +79,7 @@ impl RemoteConnector {
     ) -> Result<Self, BoxError> {
         let mut roots = RootCertStore::empty();
         roots.add(ssh_session.authority.clone().into())?;
-        let provider = Arc::new(rustls::crypto::ring::default_provider());
+        let provider = super::tls::crypto_provider();
         let mut config = ClientConfig::builder_with_provider(provider)
             .with_protocol_versions(&[&TLS13])?
             .with_root_certificates(roots)

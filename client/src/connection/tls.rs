@@ -9,6 +9,7 @@ use std::task::{Context, Poll};
 use futures::future::BoxFuture;
 use hyper_util::client::legacy::connect::HttpConnector;
 use hyper_util::rt::TokioIo;
+use rustls::crypto::CryptoProvider;
 use rustls::{ClientConfig, RootCertStore};
 use rustls_pki_types::{PrivatePkcs8KeyDer, ServerName};
 use tokio::net::TcpStream;
@@ -81,6 +82,12 @@ impl Credential {
     }
 }
 
+/// Returns the cryptography of TLS connections.
+#[expect(deprecated, reason = "ring lacks post-quantum key exchange; see deny.toml")]
+pub(super) fn crypto_provider() -> Arc<CryptoProvider> {
+    Arc::new(rustls::crypto::ring::default_provider())
+}
+
 fn client_config(
     certificate: &[u8],
     key: &[u8],
@@ -88,9 +95,8 @@ fn client_config(
 ) -> Result<Arc<ClientConfig>, rustls::Error> {
     let mut roots = RootCertStore::empty();
     roots.add(ca.into())?;
-    let provider = Arc::new(rustls::crypto::ring::default_provider());
     let key = PrivatePkcs8KeyDer::from(key.to_vec());
-    let mut config = ClientConfig::builder_with_provider(provider)
+    let mut config = ClientConfig::builder_with_provider(crypto_provider())
         .with_protocol_versions(&[&rustls::version::TLS13])?
         .with_root_certificates(roots)
         .with_client_auth_cert(vec![certificate.to_vec().into()], key.into())?;

@@ -98,6 +98,7 @@ impl Bucket {
         builder = builder.with_bucket_name(name).with_client_options(options.clone());
         check_settings(&builder).map_err(failed)?;
         // This fails only if a provider is already installed.
+        #[expect(deprecated, reason = "ring lacks post-quantum key exchange; see deny.toml")]
         let _ = rustls::crypto::ring::default_provider().install_default();
         let mut store = builder.clone().build();
         // The library fails on a system without CA certificates, which plain HTTP does not need.

@@ -4,7 +4,7 @@ use acd::rejection::Rejection;
 use acd::time::{LogTime, Millis};
 use hours::Zone;
 use jiff::civil::Time;
-use jiff::{Timestamp, Zoned};
+use jiff::{Timestamp, ZonedDateTime};
 use proto::stored::v1::CampaignSettings;
 
 /// Parses the IANA name of a time zone.
@@ -17,9 +17,11 @@ pub fn parse_zone(name: &str) -> Result<Zone, Rejection> {
     name.parse().map_err(unknown)
 }
 
-fn local(zone: &Zone, at: LogTime) -> Option<Zoned> {
+fn local(zone: &Zone, at: LogTime) -> Option<ZonedDateTime> {
     Some(
-        Timestamp::from_millisecond(at.0.try_into().ok()?).ok()?.to_zoned(zone.time_zone().clone()),
+        Timestamp::from_millisecond(at.0.try_into().ok()?)
+            .ok()?
+            .to_zoned_datetime(zone.time_zone().clone()),
     )
 }
 
@@ -37,7 +39,7 @@ pub(crate) fn is_open(
     now: LogTime,
     lead_time: Millis,
 ) -> bool {
-    let is_within = |time: Zoned| {
+    let is_within = |time: ZonedDateTime| {
         let minute = time.hour() as u32 * 60 + time.minute() as u32;
         settings.weekdays.contains(&(time.weekday().to_monday_one_offset() as u32))
             && (settings.from_minute..settings.to_minute).contains(&minute)
@@ -52,7 +54,7 @@ pub(crate) fn next_start(settings: &CampaignSettings, zone: &Zone, at: LogTime) 
     // Two weeks, in case a change of the clocks skips the only calling day's hours.
     let dates = std::iter::successors(Some(local(zone, at)?.date()), |day| day.tomorrow().ok());
     dates.take(15).find_map(|date| {
-        let start = date.to_datetime(time).to_zoned(zone.time_zone().clone()).ok()?;
+        let start = date.to_datetime(time).to_zoned_datetime(zone.time_zone().clone()).ok()?;
         let start = LogTime(start.timestamp().as_millisecond().try_into().ok()?);
         (start > at && is_open(settings, zone, start, Millis::ZERO)).then_some(start)
     })

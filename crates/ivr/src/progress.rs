@@ -115,7 +115,7 @@ impl Progress {
             .collect();
         latest.reverse();
         let path = (PATH_ATTRIBUTE.to_owned(), latest.join(PATH_SEPARATOR));
-        let path = Some(path).filter(|_| !latest.is_empty());
+        let path = (!latest.is_empty()).then_some(path);
         path.into_iter().chain(self.attributes.clone()).collect()
     }
 }

@@ -7,7 +7,7 @@ use upstream::originals::{OriginalError, OriginalPart};
 use crate::account::Account;
 use crate::error::MailError;
 use crate::imap::{ImapConnection, MailSummary, quote};
-use crate::message::{MailHeaders, ParsedMail, run_parser};
+use crate::message::{ParsedMail, fingerprint, run_parser};
 
 /// The maximum number of mails with the same Message-ID that are compared with a locator.
 const CANDIDATES_MAX: usize = 5;
@@ -111,8 +111,7 @@ impl MailLocator {
         let raw = connection.download(summary).await?;
         let expected = self.fingerprint.clone();
         let compare = move || {
-            let is_match =
-                summary.fingerprint() == expected || MailHeaders::fingerprint(&raw) == expected;
+            let is_match = summary.fingerprint() == expected || fingerprint(&raw) == expected;
             is_match.then_some((summary, raw))
         };
         Ok(run_parser(compare).await.flatten())

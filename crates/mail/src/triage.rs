@@ -4,7 +4,7 @@ use messaging::{MessageHandling, SetAsideReason};
 use proto::stored::v1::MessageContent;
 
 use crate::imap::MailSummary;
-use crate::message::{DeliveryReport, MailHeaders, MailOrigin, ParsedMail};
+use crate::message::{DeliveryReport, MailHeaders, MailOrigin, ParsedMail, fingerprint};
 use crate::original::MailLocator;
 use crate::text::digest;
 use crate::thread::{OwnMessageId, own_ancestors, related_threads, thread_key};
@@ -102,7 +102,7 @@ impl TriagedMail {
 /// Parses and classifies a mail.
 pub(crate) fn triage(raw: &[u8], summary: MailSummary, own_address: &str) -> TriagedMail {
     let parsed = ParsedMail::parse(raw);
-    let (headers, fingerprint) = (&parsed.headers, MailHeaders::fingerprint(raw));
+    let (headers, fingerprint) = (&parsed.headers, fingerprint(raw));
     let mut content = parsed.content(summary.bytes, summary.is_oversized());
     let files: String = content.attachments.iter().map(|file| file.name.as_str()).collect();
     // Without a Message-ID, mails that look equal are distinct deliveries.

@@ -91,8 +91,7 @@ impl ReversedRows {
             OpenBatch::Rows(rows) if !rows.is_empty() => {
                 rows.reverse();
                 let mut encoder = DeflateEncoder::new(Vec::new(), Compression::fast());
-                encoder
-                    .write_all(&postcard::to_allocvec(&take(rows)).map_err(io::Error::other)?)?;
+                encoder.write_all(&postcard::to_vec(&take(rows)).map_err(io::Error::other)?)?;
                 encoder.finish().map(Some)
             }
             OpenBatch::Columns(group) if !group.is_empty() => Ok(Some(group.drain_reversed()?)),

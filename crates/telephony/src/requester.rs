@@ -44,7 +44,7 @@ impl ListenRequester {
     /// `caller_id`.
     pub fn variables(&self, caller_id: String) -> Vec<(&'static str, String)> {
         let header = ("PJSIP_HEADER(add,X-QC-Token)", MONITOR_TOKEN.to_owned());
-        let header = Some(header).filter(|_| self.is_remote);
+        let header = self.is_remote.then_some(header);
         let softphone = softphone::requested_call_variables(&self.phone.name, self.is_remote);
         [("CONNECTEDLINE(all)", caller_id)].into_iter().chain(header).chain(softphone).collect()
     }

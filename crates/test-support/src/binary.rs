@@ -12,9 +12,9 @@ use std::sync::LazyLock;
 pub fn quorumcall_binary() -> &'static str {
     static PATH: LazyLock<String> = LazyLock::new(|| {
         let built = || {
-            // Test binaries are in `target/PROFILE/deps`.
+            // Test binaries are in `target/PROFILE/build/PACKAGE/HASH/out`.
             let test = env::current_exe().expect("the test binary's path");
-            test.ancestors().nth(2).expect("a target directory").join("quorumcall")
+            test.ancestors().nth(5).expect("a target directory").join("quorumcall")
         };
         let path = env::var_os("QUORUMCALL_BIN").map_or_else(built, Into::into);
         // Cargo runs each package's tests in a different directory.

@@ -40,6 +40,7 @@ impl TimeProvider for WallClockProvider {
 }
 
 /// Returns the crypto provider, which is passed explicitly to avoid process-wide state.
+#[expect(deprecated, reason = "ring lacks post-quantum key exchange; see deny.toml")]
 pub(super) fn provider() -> Arc<CryptoProvider> {
     Arc::new(rustls::crypto::ring::default_provider())
 }

@@ -113,7 +113,7 @@ impl<RT: AsyncRuntime> QuorumTracker<RT> {
         let QuorumProbes { last_confirmed, quorum_since, .. } = *self.lock_probes();
         let now = RT::Instant::now();
         let has_quorum = now.saturating_duration_since(last_confirmed?) <= QUORUM_LOSS_TIMEOUT;
-        Some(now.saturating_duration_since(quorum_since?)).filter(|_| has_quorum)
+        has_quorum.then_some(now.saturating_duration_since(quorum_since?))
     }
 
     /// Returns whether a quorum was confirmed after `instant`.

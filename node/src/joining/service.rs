@@ -164,6 +164,7 @@ impl<RT: AsyncRuntime> JoiningService<RT> {
 
     /// Validates the joining node's token, locally first, so that a bad token writes no log entry
     /// and usually costs other nodes nothing. A node without a valid token learns no addresses.
+    #[expect(clippy::result_large_err, reason = "the error is the response to a rare request")]
     async fn check_token(&self, joiner: &Joiner) -> Result<(), Outcome> {
         let verdict = validate_token(self.node.state().view().centre(), joiner, self.node.now());
         let is_good = verdict.is_ok();
@@ -257,6 +258,7 @@ impl<RT: AsyncRuntime> JoiningService<RT> {
     ///
     /// Rejects a joiner that has another member's address, unless its token replaces that member. A
     /// site token does so only if the member is down and the address leads to the joiner.
+    #[expect(clippy::result_large_err, reason = "the error is the response to a rare request")]
     async fn redemption(&self, joiner: &Joiner) -> Result<SiteCommand, Outcome> {
         let (hash, key) = (joiner.token_hash, joiner.request.fingerprint());
         let (incarnation, address) = (joiner.incarnation, joiner.address.clone());

@@ -209,7 +209,7 @@ pub(crate) fn ranges_to_wire(ranges: &[RangeInclusive<u64>]) -> Vec<u64> {
 }
 
 pub(crate) fn ranges_from_wire(wire: &[u64]) -> Vec<RangeInclusive<u64>> {
-    wire.chunks_exact(2).map(|ends| ends[0]..=ends[1]).collect()
+    wire.as_chunks().0.iter().map(|&[start, end]| start..=end).collect()
 }
 
 pub(crate) fn links_to_wire(lines: &NodeLinks) -> Vec<v1::Line> {

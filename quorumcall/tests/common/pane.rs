@@ -76,7 +76,7 @@ impl Pane {
         command.env_remove("NO_COLOR");
         let child = pair.slave.spawn_command(command).expect("the process starts");
         let mut out = pair.master.try_clone_reader().expect("a reader");
-        let parser = vt100::Parser::new(ROWS, COLUMNS, 0);
+        let parser = vt100::Parser::new(ROWS.try_into().unwrap(), COLUMNS.try_into().unwrap(), 0);
         let screen = Arc::new((Mutex::new(Screen { parser, chunks_processed: 0 }), Condvar::new()));
         let shown = screen.clone();
         thread::spawn(move || {
@@ -109,7 +109,10 @@ impl Pane {
 
     /// Resizes the terminal.
     pub fn resize(&self, rows: u16, cols: u16) {
-        self.screen().parser.screen_mut().set_size(rows, cols);
+        self.screen()
+            .parser
+            .screen_mut()
+            .set_size(rows.try_into().unwrap(), cols.try_into().unwrap());
         let size = PtySize { rows, cols, pixel_width: 0, pixel_height: 0 };
         self.master.resize(size).expect("a pseudo-terminal");
     }

@@ -27,9 +27,9 @@ const NIGHT_MAX: Millis = Millis::hours(12);
 
 /// Decodes the periods of a schedule, in order.
 pub fn periods(schedule: &AgentSchedule) -> impl Iterator<Item = Range<LogTime>> {
-    schedule.boundaries.chunks_exact(2).scan(0, |minute: &mut u64, lengths| {
-        let start = *minute + u64::from(lengths[0]);
-        *minute = start + u64::from(lengths[1]);
+    schedule.boundaries.as_chunks().0.iter().scan(0, |minute: &mut u64, &[gap, length]| {
+        let start = *minute + u64::from(gap);
+        *minute = start + u64::from(length);
         Some(LogTime(start * MINUTE_MS)..LogTime(*minute * MINUTE_MS))
     })
 }

@@ -291,7 +291,7 @@ fn choose_site(
 ) -> Option<(usize, Option<SiteSelectionState>, SiteChoice)> {
     match &queue.config.site_policy {
         SitePolicy::Any | SitePolicy::LocalFirst { .. } => {
-            Some((0, None, SiteChoice::Any)).filter(|_| !candidates.is_empty())
+            (!candidates.is_empty()).then_some((0, None, SiteChoice::Any))
         }
         SitePolicy::Shares(shares) => {
             // Smooth weighted round robin among the listed sites with an available agent. An
@@ -322,7 +322,7 @@ fn choose_site(
                 }
             }
             let Some((_, at)) = best else {
-                return Some((0, None, SiteChoice::Any)).filter(|_| !candidates.is_empty());
+                return (!candidates.is_empty()).then_some((0, None, SiteChoice::Any));
             };
             if let Ok(position) = credits.binary_search_by_key(&candidates[at].0, |c| &c.site) {
                 credits[position].credit -= total;

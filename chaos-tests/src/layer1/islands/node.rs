@@ -78,7 +78,7 @@ impl Island {
         self.log.push((stamp, submission.clone()));
         let entry = self.current.apply(stamp, submission);
         self.records.extend(record::of_entry(&self.current.centre, &entry.events));
-        let first = Some(&self.initial.centre).filter(|_| self.log.len() == 1);
+        let first = (self.log.len() == 1).then_some(&self.initial.centre);
         sides.record_island_entry(first, &entry, &self.current.centre);
         entry
     }

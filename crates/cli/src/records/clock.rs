@@ -108,7 +108,8 @@ impl CentreClock {
                 (day.to_datetime(jiff::civil::Time::midnight()), self.zone.time_zone())
             }
         };
-        let then = then.to_zoned(zone.clone()).map(|then| then.timestamp().as_millisecond());
+        let then =
+            then.to_zoned_datetime(zone.clone()).map(|then| then.timestamp().as_millisecond());
         // Log time starts in 1970.
         then.map_or(0, |ms| u64::try_from(ms).unwrap_or(0))
     }

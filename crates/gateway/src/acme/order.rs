@@ -3,7 +3,6 @@
 use std::error::Error;
 use std::io::ErrorKind;
 use std::path::Path;
-use std::sync::Arc;
 use std::time::Duration;
 
 use axum::http::{Request, Response};
@@ -104,12 +103,11 @@ struct AcmeHttp(reqwest::Client);
 
 impl AcmeHttp {
     fn new() -> Result<Self, OrderError> {
-        let tls = rustls::ClientConfig::builder_with_provider(Arc::new(
-            rustls::crypto::ring::default_provider(),
-        ))
-        .with_safe_default_protocol_versions()?
-        .with_root_certificates(upstream::outbound::system_roots())
-        .with_no_client_auth();
+        let tls =
+            rustls::ClientConfig::builder_with_provider(upstream::outbound::crypto_provider())
+                .with_safe_default_protocol_versions()?
+                .with_root_certificates(upstream::outbound::system_roots())
+                .with_no_client_auth();
         let builder = reqwest::Client::builder().tls_backend_preconfigured(tls).https_only(true);
         Ok(Self(builder.user_agent("quorumcall").timeout(REQUEST_TIMEOUT).build()?))
     }

@@ -33,13 +33,13 @@ use proto::stored::v1::contact_command::Command as Steered;
 use proto::stored::v1::work_command::Command as Work;
 use rcgen::{CertificateParams, KeyPair};
 use rustls::ServerConfig;
-use rustls::crypto::ring::default_provider;
 use rustls::pki_types::PrivateKeyDer;
 use rustls::version::TLS13;
 use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::mpsc::{UnboundedSender, unbounded_channel};
 use tokio_rustls::TlsAcceptor;
 use tonic::Code;
+use upstream::outbound::crypto_provider;
 
 use self::fixtures::{CLUSTER, trusting_identity};
 pub(crate) use self::fixtures::{identity, kyiv_numbers};
@@ -156,7 +156,7 @@ impl MockNode {
         let certificate = CertificateParams::new(names).expect("a name").self_signed(&key);
         let certificate = certificate.expect("a certificate");
         let secret = PrivateKeyDer::Pkcs8(key.serialize_der().into());
-        let config = ServerConfig::builder_with_provider(Arc::new(default_provider()))
+        let config = ServerConfig::builder_with_provider(crypto_provider())
             .with_protocol_versions(&[&TLS13])
             .expect("the value is supported")
             .with_no_client_auth()

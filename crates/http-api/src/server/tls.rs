@@ -6,10 +6,10 @@ use std::path::Path;
 use std::sync::{Arc, Mutex, PoisonError};
 
 use rustls::ServerConfig;
-use rustls::crypto::ring::default_provider;
 use rustls::pki_types::pem::PemObject;
 use rustls::pki_types::{CertificateDer, PrivateKeyDer};
 use rustls::version::TLS13;
+use upstream::outbound::crypto_provider;
 
 use super::config::TlsFiles;
 
@@ -98,7 +98,7 @@ fn load_server_config(files: &TlsFiles) -> Result<Arc<ServerConfig>, String> {
         .map_err(|error| invalid(certificate, error.to_string()))?;
     let private = PrivateKeyDer::from_pem_slice(pem(key)?.as_bytes())
         .map_err(|error| invalid(key, error.to_string()))?;
-    let mut config = ServerConfig::builder_with_provider(Arc::new(default_provider()))
+    let mut config = ServerConfig::builder_with_provider(crypto_provider())
         .with_protocol_versions(&[&TLS13])
         .map_err(|error| error.to_string())?
         .with_no_client_auth()

@@ -10,12 +10,12 @@ use hyper::body::Bytes;
 use hyper::client::conn::{http1, http2};
 use hyper::{Request, Version};
 use hyper_util::rt::{TokioExecutor, TokioIo};
-use rustls::crypto::ring::default_provider;
 use rustls::pki_types::ServerName;
 use rustls::{ClientConfig, RootCertStore};
 use tokio::net::{TcpListener, TcpStream};
 use tokio_rustls::TlsConnector;
 use upstream::numbers::NumberPlan;
+use upstream::outbound::crypto_provider;
 
 use crate::browser::origin::WebAppConfig;
 use crate::cluster::nodes::Nodes;
@@ -50,7 +50,7 @@ async fn https_clients_get_http2_only_if_they_offer_it() {
         (&["http/1.1"][..], Version::HTTP_11),
         (&[][..], Version::HTTP_11),
     ] {
-        let mut config = ClientConfig::builder_with_provider(Arc::new(default_provider()))
+        let mut config = ClientConfig::builder_with_provider(crypto_provider())
             .with_safe_default_protocol_versions()
             .expect("supported versions")
             .with_root_certificates(roots.clone())

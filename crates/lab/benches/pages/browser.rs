@@ -12,7 +12,6 @@ use hyper::client::conn::http2;
 use hyper::header::{ACCEPT_ENCODING, CONTENT_TYPE, HeaderValue, ORIGIN, SET_COOKIE};
 use hyper::{HeaderMap, Request, Response};
 use hyper_util::rt::{TokioExecutor, TokioIo};
-use rustls::crypto::ring::default_provider;
 use rustls::pki_types::ServerName;
 use rustls::version::TLS13;
 use rustls::{ClientConfig, RootCertStore};
@@ -70,7 +69,9 @@ impl Gateway {
     pub async fn wait_until_ready(centre: &BenchCentre) -> io::Result<Self> {
         let mut roots = RootCertStore::empty();
         roots.add(centre.certificate.clone()).map_err(io::Error::other)?;
-        let config = ClientConfig::builder_with_provider(Arc::new(default_provider()));
+        #[expect(deprecated, reason = "ring lacks post-quantum key exchange; see deny.toml")]
+        let provider = Arc::new(rustls::crypto::ring::default_provider());
+        let config = ClientConfig::builder_with_provider(provider);
         let config = config.with_protocol_versions(&[&TLS13]).map_err(io::Error::other)?;
         let mut config = config.with_root_certificates(roots).with_no_client_auth();
         config.alpn_protocols = vec![b"h2".to_vec()];

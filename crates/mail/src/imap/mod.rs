@@ -383,12 +383,11 @@ async fn connect(config: &MailboxConfig) -> io::Result<Client<ImapStream>> {
     }
     let mut roots = upstream::outbound::system_roots();
     roots.add_parsable_certificates(config.authorities.iter().cloned());
-    let tls =
-        ClientConfig::builder_with_provider(Arc::new(rustls::crypto::ring::default_provider()))
-            .with_safe_default_protocol_versions()
-            .map_err(io::Error::other)?
-            .with_root_certificates(roots)
-            .with_no_client_auth();
+    let tls = ClientConfig::builder_with_provider(upstream::outbound::crypto_provider())
+        .with_safe_default_protocol_versions()
+        .map_err(io::Error::other)?
+        .with_root_certificates(roots)
+        .with_no_client_auth();
     let name = ServerName::try_from(server.host.clone()).map_err(io::Error::other)?;
     let mut stream =
         TimeoutReader::new(TlsConnector::from(Arc::new(tls)).connect(name, stream).await?);

@@ -1,7 +1,7 @@
 //! Decoding of text whose character set may be undeclared or wrong.
 
 use encoding_rs::{Encoding, ISO_2022_JP, KOI8_U, UTF_8, WINDOWS_1251, WINDOWS_1252};
-use mail_parser::decoders::charsets::map::charset_decoder;
+use mail_parser::decoders::charsets::{DecoderFnc, charset_decoder};
 
 /// Decodes `bytes` from `charset`, unless they are evidently in another character set.
 pub(super) fn decode(bytes: &[u8], charset: Option<&str>) -> String {
@@ -23,7 +23,7 @@ pub(super) fn decode(bytes: &[u8], charset: Option<&str>) -> String {
     if is_doubtful {
         detect(bytes).decode(bytes).0.into_owned()
     } else {
-        decode_as_labelled(bytes, charset)
+        decode_as_labelled(bytes, charset, charset_decoder)
     }
 }
 
@@ -66,11 +66,17 @@ fn is_upper_case_windows_1251(bytes: &[u8]) -> bool {
 }
 
 /// Decodes `bytes` from `charset`, or from a guess if `charset` is missing, unknown or ASCII.
+/// `find_decoder` supplies the character sets that the web lacks.
+///
 /// Stored fingerprints depend on the result, so it must not change.
-pub(super) fn decode_as_labelled(bytes: &[u8], charset: Option<&str>) -> String {
+pub(super) fn decode_as_labelled(
+    bytes: &[u8],
+    charset: Option<&str>,
+    find_decoder: fn(&[u8]) -> Option<DecoderFnc>,
+) -> String {
     let label = charset.filter(|name| !name.eq_ignore_ascii_case("us-ascii"));
     let label = label.unwrap_or_default().as_bytes();
-    match (Encoding::for_label_no_replacement(label), charset_decoder(label)) {
+    match (Encoding::for_label_no_replacement(label), find_decoder(label)) {
         (Some(encoding), _) => encoding.decode(bytes).0.into_owned(),
         // UTF-7 and other encodings that exist in mail but not on the web.
         (None, Some(decode)) => decode(bytes),

@@ -1,11 +1,10 @@
 //! Tolerant decoders for MIME's transfer encodings, encoded words and parameters.
 //!
-//! `mail_parser`'s decoders reject a whole text for one invalid escape, and garble a character that
-//! is split between two words or segments.
+//! Unlike `mail_parser`'s decoders, they keep prose within base64, and correct a wrong character set.
 
 use std::collections::BTreeMap;
 
-use mail_parser::decoders::base64::base64_decode;
+use mail_parser::Encoding;
 use percent_encoding::percent_decode_str;
 
 use super::charset;
@@ -16,23 +15,22 @@ pub(super) fn lines(bytes: &[u8]) -> impl Iterator<Item = &[u8]> {
 
 /// Decodes base64, ignoring stray characters. Lines of prose, such as a list's footer, are kept.
 pub(super) fn decode_base64(encoded: &[u8]) -> Vec<u8> {
-    // The decoder drops an unpadded last group.
-    let decode = |bytes: &[u8]| base64_decode(&[bytes, b"="].concat());
-    decode(encoded).unwrap_or_else(|| {
-        let is_symbol = |byte: &u8| byte.is_ascii_alphanumeric() || b"+/=".contains(byte);
-        let (mut output, mut pending) = (Vec::new(), Vec::new());
-        for line in lines(encoded) {
-            let text = line.trim_ascii();
-            if text.contains(&b' ') || text.iter().filter(|byte| !is_symbol(byte)).count() > 1 {
-                output.extend(decode(&std::mem::take(&mut pending)).unwrap_or_default());
-                output.extend_from_slice(line);
-            } else {
-                pending.extend(text.iter().copied().filter(is_symbol));
-            }
+    let is_symbol = |byte: &u8| byte.is_ascii_alphanumeric() || b"+/=".contains(byte);
+    if encoded.iter().all(|byte| is_symbol(byte) || byte.is_ascii_whitespace()) {
+        return Encoding::Base64.decode(encoded).into_owned();
+    }
+    let (mut output, mut pending) = (Vec::new(), Vec::new());
+    for line in lines(encoded) {
+        let text = line.trim_ascii();
+        if text.contains(&b' ') || text.iter().filter(|byte| !is_symbol(byte)).count() > 1 {
+            Encoding::Base64.decode_append(&std::mem::take(&mut pending), &mut output);
+            output.extend_from_slice(line);
+        } else {
+            pending.extend(text.iter().copied().filter(is_symbol));
         }
-        output.extend(decode(&pending).unwrap_or_default());
-        output
-    })
+    }
+    Encoding::Base64.decode_append(&pending, &mut output);
+    output
 }
 
 /// Decodes quoted-printable, and keeps invalid escapes (RFC 2045, section 6.7).

@@ -1,10 +1,9 @@
 //! The bounded and validated headers of a received mail.
 
-use mail_parser::{Address, HeaderValue, Message, MimeHeaders};
+use mail_parser::{AddressList, Message, TextList};
 
-use super::charset::decode_as_labelled;
 use super::mime::{normalise_headers, raw_header, split_headers};
-use crate::text::{digest, single_line};
+use crate::text::single_line;
 
 const SUBJECT_BYTES_MAX: usize = 600;
 const NAME_BYTES_MAX: usize = 200;
@@ -56,11 +55,7 @@ pub(crate) struct MailHeaders {
 
 impl MailHeaders {
     pub fn parse(raw: &[u8]) -> Self {
-        Self::from_parsed(split_headers(raw, normalise_headers).0)
-    }
-
-    fn from_parsed(headers: Option<Message<'_>>) -> Self {
-        let Some(headers) = headers else { return Self::default() };
+        let Some(headers) = split_headers(raw, normalise_headers).0 else { return Self::default() };
         let from = first_address(headers.from()).unwrap_or_default();
         let mut references: Vec<String> = message_ids(headers.references()).collect();
         let parent = message_ids(headers.in_reply_to()).next();
@@ -97,14 +92,6 @@ impl MailHeaders {
             reply_to,
         }
     }
-
-    /// Returns a hash that recognises the mail `raw` after its UID has changed. The hash is stored,
-    /// so it uses the headers without any repair.
-    pub fn fingerprint(raw: &[u8]) -> String {
-        let headers = Self::from_parsed(split_headers(raw, decode_as_labelled).0);
-        let sent_at = headers.sent_at.unwrap_or(0).to_string();
-        digest(16, &[&headers.message_id, &headers.reply_to, &headers.subject, &sent_at])
-    }
 }
 
 pub(super) fn is_valid_address(text: &str) -> bool {
@@ -121,21 +108,20 @@ fn is_system_address(address: &str) -> bool {
         || user.starts_with("microsoftexchange")
 }
 
-fn addresses(list: Option<&Address<'_>>) -> Vec<String> {
-    let all = list.into_iter().flat_map(Address::iter).filter_map(|it| it.address());
+fn addresses(list: Option<AddressList<'_>>) -> Vec<String> {
+    let all = list.into_iter().flat_map(|list| list.mailboxes()).filter_map(|it| it.address());
     all.filter(|text| is_valid_address(text)).take(ADDRESSES_MAX).map(str::to_owned).collect()
 }
 
-fn first_address(list: Option<&Address<'_>>) -> Option<String> {
+fn first_address(list: Option<AddressList<'_>>) -> Option<String> {
     list?.first()?.address().filter(|text| is_valid_address(text)).map(str::to_owned)
 }
 
-fn message_ids<'a>(value: &'a HeaderValue<'a>) -> impl Iterator<Item = String> {
-    let ids = value.as_text_list().unwrap_or_default();
-    ids.iter().filter(|id| is_valid_id(id)).map(ToString::to_string)
+fn message_ids(list: Option<TextList<'_>>) -> impl Iterator<Item = String> {
+    list.into_iter().flat_map(|list| list.iter()).filter(|id| is_valid_id(id)).map(str::to_owned)
 }
 
-fn is_valid_id(id: &str) -> bool {
+pub(super) fn is_valid_id(id: &str) -> bool {
     id.len() <= ADDRESS_BYTES_MAX && id.bytes().all(|byte| byte.is_ascii_graphic())
 }
 

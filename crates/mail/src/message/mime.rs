@@ -1,17 +1,17 @@
 //! A bounded walk of a mail's MIME tree.
 //!
-//! `mail_parser` parses the headers. Its own walk is not used, because it
-//! limits neither depth nor parts, and converts text attachments to UTF-8.
+//! `mail_parser` parses the headers. Its own walk is not used, because stored messages refer to
+//! files by their position in this one.
 
 use std::borrow::Cow;
 
 use data_encoding::BASE64;
-use mail_parser::{Message, MessageParser, MimeHeaders};
+use mail_parser::{Message, MessageParser};
 
-use super::charset;
 use super::encodings::{self, lines};
 use super::html_tokens::{HtmlToken, HtmlTokens};
 use super::tnef::TnefMessage;
+use super::{charset, stored};
 use crate::text::single_line;
 
 const DEPTH_MAX: usize = 12;
@@ -147,7 +147,7 @@ impl<'a> MimeParts<'a> {
         }
         let (headers, body) = split_headers(raw, charset::decode);
         let headers = headers.as_ref();
-        let content_type = headers.and_then(MimeHeaders::content_type);
+        let content_type = headers.and_then(Message::content_type);
         let raw_value = |name: &str| headers.map_or("", |headers| raw_header(headers, name));
         let parameter = |name: &str| {
             let value = content_type?.attribute(name).filter(|value| !value.is_empty());
@@ -180,16 +180,16 @@ impl<'a> MimeParts<'a> {
             }
             "text/plain".clone_into(&mut media_type);
         }
-        let parsed_name = headers.and_then(MimeHeaders::attachment_name);
+        let parsed_name = headers.and_then(Message::attachment_name);
         let file_name = encodings::parameter(raw_value("Content-Disposition"), "filename")
             .or_else(|| encodings::parameter(raw_value("Content-Type"), "name"))
             .map(|name| encodings::replace_words(&name, |decoded| decoded))
             .or_else(|| parsed_name.map(str::to_owned));
-        let disposition = headers.and_then(MimeHeaders::content_disposition);
+        let disposition = headers.and_then(Message::content_disposition);
         let is_attachment = disposition.is_some_and(|value| value.is_attachment());
-        let is_body = parsed_name.is_none()
-            && !is_attachment
-            && matches!(media_type.as_str(), "text/plain" | "text/html");
+        let is_body = !is_attachment
+            && matches!(media_type.as_str(), "text/plain" | "text/html")
+            && !stored::has_file_name(raw);
         self.leaves.push(MimePart {
             is_body,
             is_displayed: is_body || disposition.is_some_and(|value| value.is_inline()),
@@ -211,8 +211,8 @@ fn has_content_type(part: &[u8]) -> bool {
 
 /// Returns the undecoded value of the header `name`, or an empty string.
 pub(super) fn raw_header<'a>(headers: &'a Message<'_>, name: &str) -> &'a str {
-    let header = headers.headers_raw().find(|(key, _)| key.eq_ignore_ascii_case(name));
-    header.map_or("", |(_, value)| value.trim())
+    let header = headers.headers().all(name).next();
+    header.and_then(|header| str::from_utf8(header.raw_value()).ok()).map_or("", str::trim)
 }
 
 /// Decodes headers, and rewrites their encoded words into a form that `mail_parser` reads correctly.
@@ -222,21 +222,27 @@ pub(super) fn normalise_headers(bytes: &[u8], label: Option<&str>) -> String {
     })
 }
 
+/// Splits a mail or a part at its first empty line.
+pub(super) fn split_head(raw: &[u8]) -> (&[u8], &[u8]) {
+    let header_lines = lines(raw).take_while(|line| !matches!(*line, b"\n" | b"\r\n"));
+    let (head, rest) = raw.split_at(header_lines.map(<[u8]>::len).sum());
+    (head, &rest[lines(rest).next().map_or(0, <[u8]>::len)..])
+}
+
 /// Splits a mail or a part into its parsed headers, if it has any, and its body. `decode` converts
 /// the headers from a character set.
 pub(super) fn split_headers(
     raw: &[u8],
     decode: fn(&[u8], Option<&str>) -> String,
 ) -> (Option<Message<'static>>, &[u8]) {
-    let header_lines = lines(raw).take_while(|line| !matches!(*line, b"\n" | b"\r\n"));
-    let (head, rest) = raw.split_at(header_lines.map(<[u8]>::len).sum());
-    let body = &rest[lines(rest).next().map_or(0, <[u8]>::len)..];
+    let (head, body) = split_head(raw);
     if head.is_empty() {
         return (None, body);
     }
     let parse = |charset: Option<&str>| {
         let text = decode(&head[..head.len().min(HEADER_BYTES_MAX)], charset) + "\r\n\r\n";
-        MessageParser::default().parse_headers(&text).map(Message::into_owned)
+        let parsed = MessageParser::default().parse_headers(&text);
+        parsed.filter(|message| !message.headers().is_empty()).map(Message::into_owned)
     };
     let Some(headers) = parse(None) else { return (None, raw) };
     // Old mailers write unencoded headers in the body's character set.

@@ -9,6 +9,7 @@ mod html_text;
 mod html_tokens;
 mod mime;
 mod report;
+mod stored;
 #[cfg(test)]
 mod tests;
 mod tnef;
@@ -19,6 +20,7 @@ use proto::stored::v1::{MessageAttachment, MessageContent};
 pub(crate) use self::headers::{MailHeaders, MailOrigin};
 use self::mime::{MimePart, MimeParts};
 pub(crate) use self::report::DeliveryReport;
+pub(crate) use self::stored::fingerprint;
 use crate::text::{prefix, single_line};
 
 const FILE_STEM_BYTES_MAX: usize = 160;

@@ -254,8 +254,27 @@ fn split_and_folded_headers_are_joined() {
 
 #[test]
 fn repairs_do_not_change_stored_fingerprints() {
-    let stored = crate::text::digest(16, &["", "", "caf\u{fffd}", "0"]);
-    assert_eq!(MailHeaders::fingerprint(b"Subject: =?utf-8?Q?caf=E9?=\n\n"), stored);
+    for (subject, as_hashed) in [
+        ("=?utf-8?Q?caf=E9?=", "caf\u{fffd}"),
+        // Version 1 of the parser reads these as "Re:café" and "café".
+        ("Re:=?utf-8?Q?caf=C3=A9?=", "Re: café"),
+        ("=?utf-8?Q?caf=C3?= =?utf-8?Q?=A9?=", "caf\u{fffd}\u{fffd}"),
+    ] {
+        let stored = crate::text::digest(16, &["", "", as_hashed, "0"]);
+        assert_eq!(fingerprint(format!("Subject: {subject}\n\n").as_bytes()), stored, "{subject}");
+    }
+}
+
+#[test]
+fn part_without_headers_keeps_its_text() {
+    let raw = b"Content-Type: multipart/mixed; boundary=a\n\n--a\nCall me\nback\n\nplease\n--a--\n";
+    assert_eq!(ParsedMail::parse(raw).text(), "Call me\nback\n\nplease");
+}
+
+#[test]
+fn folded_file_name_does_not_shift_stored_positions() {
+    let raw = b"Content-Type: text/plain; name=\r\n\t\"note.txt\"\r\n\r\nHello";
+    assert!(MimeParts::parse(raw).leaves[0].is_body);
 }
 
 /// Returns a `winmail.dat` with two files, and with `body` as the MAPI property `tag`.

@@ -5,7 +5,6 @@ use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
 use std::sync::Arc;
 use std::time::Duration;
 
-use rustls::crypto::ring::default_provider;
 use rustls::pki_types::ServerName;
 use rustls::{ClientConfig, RootCertStore};
 use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt};
@@ -62,7 +61,12 @@ impl StunConnection {
             }
             Transport::Tcp => TcpStream::connect(server).await.map(Self::Tcp),
             Transport::Tls => {
-                let config = ClientConfig::builder_with_provider(Arc::new(default_provider()))
+                #[expect(
+                    deprecated,
+                    reason = "ring lacks post-quantum key exchange; see deny.toml"
+                )]
+                let provider = Arc::new(rustls::crypto::ring::default_provider());
+                let config = ClientConfig::builder_with_provider(provider)
                     .with_safe_default_protocol_versions()
                     .map_err(io::Error::other)?
                     .with_root_certificates(roots)

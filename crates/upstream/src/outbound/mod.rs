@@ -38,7 +38,7 @@ use self::route::Route;
 pub use self::route::resolve_permitted;
 pub use self::signature::Secret;
 use self::trust::TlsClient;
-pub use self::trust::{extra_roots, system_roots};
+pub use self::trust::{crypto_provider, extra_roots, system_roots};
 
 /// The maximum number of idle connections pooled per external server. Pooling saves the three round
 /// trips of a new connection, which matters for a distant CRM.

@@ -51,7 +51,7 @@ impl ProxySettings {
         // With a stand-in for the URL, an invalid proxy causes an error instead of being bypassed.
         let matcher = Matcher::builder().https("proxy").no(entries.collect::<Vec<_>>().join(","));
         let url = format!("https://{}", server.authority()).parse::<Uri>();
-        url.is_ok_and(|url| matcher.build().intercept(&url).is_some())
+        url.is_ok_and(|url| matcher.build_lossy().intercept(&url).is_some())
     }
 
     /// Opens a tunnel to `server`. The request names the host, because proxies filter by domain.
@@ -63,8 +63,8 @@ impl ProxySettings {
         let invalid = || io::Error::other("the value must be an HTTP or HTTPS URL");
         let target = server.authority();
         let url: Uri = format!("https://{target}").parse().map_err(io::Error::other)?;
-        let parsed = Matcher::builder().https(self.url.as_str()).build().intercept(&url);
-        let parsed = parsed.ok_or_else(invalid)?;
+        let matcher = Matcher::builder().https(self.url.as_str()).build_strict();
+        let parsed = matcher.ok().and_then(|it| it.intercept(&url)).ok_or_else(invalid)?;
         let proxy = RemoteServer::of(parsed.uri()).ok_or_else(invalid)?;
         let request = Request::connect(target.as_str()).header(HOST, target.as_str());
         let mut request = request.body(Full::new(Bytes::new())).map_err(io::Error::other)?;

@@ -6,7 +6,6 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use std::task::Poll;
 
 use rcgen::{CertificateParams, KeyPair};
-use rustls::crypto::ring::default_provider;
 use rustls::pki_types::PrivateKeyDer;
 use rustls::version::TLS12;
 use rustls::{RootCertStore, ServerConfig};
@@ -241,7 +240,7 @@ fn tls_pair() -> (TlsAcceptor, TlsClient) {
     let certificate = names.self_signed(&key).expect("a certificate").der().clone();
     let secret = PrivateKeyDer::Pkcs8(key.serialize_der().into());
     // Many CRMs support only TLS 1.2.
-    let config = ServerConfig::builder_with_provider(Arc::new(default_provider()))
+    let config = ServerConfig::builder_with_provider(crypto_provider())
         .with_protocol_versions(&[&TLS12])
         .expect("the value is supported")
         .with_no_client_auth()

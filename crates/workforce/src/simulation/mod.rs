@@ -238,7 +238,7 @@ impl<'a> Simulation<'a> {
     fn end_shift(&mut self, agent: &AgentId) -> Option<Reply> {
         let session = self.sessions.get_mut(agent)?;
         session.open_shifts = session.open_shifts.saturating_sub(1);
-        let epoch = Some(session.epoch).filter(|_| session.open_shifts == 0)?;
+        let epoch = (session.open_shifts == 0).then_some(session.epoch)?;
         let (agent, reason) = (agent.clone(), Label::new("off").ok()?);
         self.submit_as_desktop(AgentCommand::NotReady { agent, epoch, reason })
     }

@@ -162,7 +162,7 @@ async fn client_without_certificate_is_rejected() {
     let ca = authority();
     let mut roots = rustls::RootCertStore::empty();
     roots.add(ca.certificate().clone()).unwrap();
-    let provider = Arc::new(rustls::crypto::ring::default_provider());
+    let provider = Arc::new(crypto_provider());
     let mut bare = rustls::ClientConfig::builder_with_provider(provider)
         .with_protocol_versions(&[&rustls::version::TLS13])
         .unwrap()
@@ -351,7 +351,7 @@ async fn negotiated_identities(
     let (near, server_io) = tokio::io::duplex(64 * 1024);
     let mut roots = rustls::RootCertStore::empty();
     roots.add(client.authority().clone()).unwrap();
-    let mut provider = rustls::crypto::ring::default_provider();
+    let mut provider = crypto_provider();
     provider.signature_verification_algorithms = algorithms;
     let usual = self::client(client, START_MS);
     let mut config =
@@ -381,7 +381,7 @@ async fn client_without_ed25519_gets_p256_certificate() {
     let key = NewKey::generate().unwrap();
     let old = ca.issue(&key, &Subject::Client(anna.clone()), VALID, &mut rng()).unwrap();
     assert_eq!((new.key_kind(), old.key_kind()), (KeyKind::P256, KeyKind::Ed25519));
-    let all = rustls::crypto::ring::default_provider().signature_verification_algorithms;
+    let all = crypto_provider().signature_verification_algorithms;
     let server = |p256| server_config(&usual, p256, clock(START_MS)).unwrap();
     for client in [&new, &old] {
         let shown = negotiated_identities(all, client, server(Some(&p256))).await;
@@ -430,4 +430,9 @@ fn handshake_length_is_constant() {
     for _ in 0..8 {
         assert_eq!(handshake_bytes(), first);
     }
+}
+
+#[expect(deprecated, reason = "ring lacks post-quantum key exchange; see deny.toml")]
+fn crypto_provider() -> rustls::crypto::CryptoProvider {
+    rustls::crypto::ring::default_provider()
 }

@@ -30,8 +30,11 @@ pub fn start(dir: &Path) -> String {
         generate_simple_self_signed([host.to_owned()]).expect("a certificate");
     std::fs::write(dir.join(EXTERNAL_CAS_FILE), cert.pem()).expect("writable");
     let key = PrivateKeyDer::Pkcs8(signing_key.serialize_der().into());
-    let tls =
-        ServerConfig::builder().with_no_client_auth().with_single_cert(vec![cert.into()], key);
+    let tls = ServerConfig::builder_with_provider(upstream::outbound::crypto_provider())
+        .with_safe_default_protocol_versions()
+        .expect("supported versions")
+        .with_no_client_auth()
+        .with_single_cert(vec![cert.into()], key);
     let (tls, issuer) = (Arc::new(tls.expect("a matching key")), format!("https://{address}"));
     std::thread::spawn(move || {
         for socket in listener.incoming() {

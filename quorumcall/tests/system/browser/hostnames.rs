@@ -6,10 +6,10 @@ use std::net::TcpStream;
 use std::sync::Arc;
 
 use rcgen::{BasicConstraints, Certificate, CertificateParams, IsCa, Issuer, KeyPair};
-use rustls::crypto::ring::default_provider;
 use rustls::pki_types::ServerName;
 use rustls::version::TLS13;
 use rustls::{ClientConfig, ClientConnection, RootCertStore};
+use upstream::outbound::crypto_provider;
 
 use crate::http::Gateway;
 use crate::world::{World, reserve_address};
@@ -60,7 +60,7 @@ pub fn start_named_gateways_behind(world: &World, proxy: fn(&str) -> String) -> 
 fn assert_trusted(ca: &Certificate, hostname: String, address: &str) {
     let mut roots = RootCertStore::empty();
     roots.add(ca.der().clone()).expect("a valid CA certificate");
-    let config = ClientConfig::builder_with_provider(Arc::new(default_provider()));
+    let config = ClientConfig::builder_with_provider(crypto_provider());
     let config =
         config.with_protocol_versions(&[&TLS13]).expect("the protocol version is supported");
     let config = config.with_root_certificates(roots).with_no_client_auth();

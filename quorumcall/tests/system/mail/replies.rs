@@ -2,7 +2,6 @@
 
 use std::net::TcpListener;
 
-use mail_parser::MimeHeaders;
 use phone_lab::network::run_isolated;
 
 use super::{ACKNOWLEDGEMENT, MailCentre, PASSWORD};

@@ -1,6 +1,5 @@
 //! A support team's work in Chromium: recipients, parking, forwarding and writing first.
 
-use mail_parser::MimeHeaders;
 use phone_lab::network::run_isolated;
 use rustix::process::Signal;
 

@@ -63,7 +63,7 @@ export function mailto(subject, lines) {
   const url = (/** @type {string} */ body) => `mailto:?subject=${shortSubject}&body=${encodeURIComponent(body)}`
   let body = lines.join('\r\n')
   const letters = [...body]
-  for (let count = letters.length; count > 0 && url(body).length > MAILTO_MAX; ) {
+  for (let count = letters.length; count > 0 && url(body).length > MAILTO_MAX;) {
     count = Math.max(0, count - 50)
     body = `${letters.slice(0, count).join('')}…`
   }

@@ -121,7 +121,7 @@ export function slotsOf(range, by, now) {
   }
   // Days are counted on the calendar, because one can have 23 or 25 hours.
   const afterLast = addDays(daysOf(range).last, 1)
-  for (let from = dayOf(start); from < afterLast && instantOf(from) < end; ) {
+  for (let from = dayOf(start); from < afterLast && instantOf(from) < end;) {
     const next = by === 'week' ? addDays(mondayOf(from), 7) : addDays(from, 1)
     const [to] = [next, afterLast].sort()
     const at = instantOf(from)

@@ -246,7 +246,7 @@ fn run(seed: u64, is_island: bool) -> (Scene, Option<Scene>) {
         connect_site(s, &["anna", "borys"], &calls);
     };
     let calls = held(&s);
-    let mut island = Some(partition(&mut s)).filter(|_| is_island);
+    let mut island = is_island.then_some(partition(&mut s));
     if let Some(island) = &mut island {
         claim(island, &calls);
     }

@@ -43,7 +43,7 @@ impl SearchQuery {
             }
         }
         let ms = |at: DateTime| {
-            let at = at.to_zoned(zone.clone()).map(|at| at.timestamp().as_millisecond());
+            let at = at.to_zoned_datetime(zone.clone()).map(|at| at.timestamp().as_millisecond());
             // Log time starts in 1970.
             at.map_or(0, |ms| u64::try_from(ms).unwrap_or(0))
         };

@@ -28,7 +28,7 @@ pub(super) struct ReportBody {
 
 impl ReportBody {
     pub fn new(report: Bytes, permit: OwnedSemaphorePermit) -> Self {
-        let permit = Some(permit).filter(|_| report.len() > SMALL_BODY_BYTES_MAX);
+        let permit = (report.len() > SMALL_BODY_BYTES_MAX).then_some(permit);
         Self { rest: report, permit, deadline: Instant::now() + limits::REPORT_DOWNLOAD_TIMEOUT }
     }
 }

@@ -50,9 +50,9 @@ impl QueryTime {
         let at = match self {
             Self::At(at) => at,
             // Only the last representable day can be out of range.
-            Self::Day(day) => {
-                day.to_zoned(zone.clone()).map_or(Timestamp::MAX, |start| start.timestamp())
-            }
+            Self::Day(day) => day
+                .to_zoned_datetime(zone.clone())
+                .map_or(Timestamp::MAX, |start| start.timestamp()),
         };
         // Log time cannot represent times before 1970.
         u64::try_from(at.as_millisecond()).unwrap_or(0)

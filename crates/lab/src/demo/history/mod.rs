@@ -29,7 +29,7 @@ use centre_file::CentreFileError;
 use hours::{TimeOutOfRange, Zone};
 use i18n::tr;
 use jiff::civil::{Date, Time};
-use jiff::{Timestamp, ToSpan, Zoned};
+use jiff::{Timestamp, ToSpan, ZonedDateTime};
 use storage::disk::RealDisk;
 use storage::records::{LoggedRecord, RECORD_DIR, SORTED_INDEX_DIR};
 use storage::{RecordStore, SortedIndex, StorageError, without_yielding};
@@ -82,9 +82,9 @@ impl History {
         tr!("demo-history-notice", end = end.strftime("%Y-%m-%d %H:%M %Z").to_string())
     }
 
-    fn local_end(&self, zone: &Zone) -> Zoned {
+    fn local_end(&self, zone: &Zone) -> ZonedDateTime {
         let end = Timestamp::from_millisecond(self.end.0.cast_signed()).unwrap_or_default();
-        end.to_zoned(zone.time_zone().clone())
+        end.to_zoned_datetime(zone.time_zone().clone())
     }
 
     /// Simulates all days, in parallel, and returns their records in order.

@@ -40,7 +40,7 @@ mod tests {
     fn tune_is_audible_throughout_and_never_clips() {
         let sound = generate_sln();
         let levels: Vec<i16> =
-            sound.chunks_exact(2).map(|two| i16::from_le_bytes([two[0], two[1]])).collect();
+            sound.as_chunks().0.iter().copied().map(i16::from_le_bytes).collect();
         let loudest = |levels: &[i16]| levels.iter().map(|level| level.unsigned_abs()).max();
         assert!(levels.chunks(SAMPLES_PER_NOTE).all(|beat| loudest(beat) > Some(1_000)));
         assert!(loudest(&levels) < Some(20_000));

@@ -20,7 +20,7 @@ const DAY_MS: u64 = 86_400_000;
 
 /// Returns midnight UTC at the start of `date`.
 pub(super) fn midnight(date: Date) -> Result<LogTime, SkipReason> {
-    let zoned = date.to_zoned(TimeZone::UTC).map_err(|_| SkipReason::BadDate)?;
+    let zoned = date.to_zoned_datetime(TimeZone::UTC).map_err(|_| SkipReason::BadDate)?;
     let ms = zoned.timestamp().as_millisecond();
     u64::try_from(ms).map(LogTime).map_err(|_| SkipReason::BadDate)
 }

@@ -11,7 +11,7 @@ use super::fields::{Fields, Splitter};
 use super::{CallLogError, SkipReason};
 
 /// The field separators recognised in call logs, most common first.
-const SEPARATORS: [u8; 5] = [b'\t', b';', b',', b'|', b' '];
+const SEPARATORS: [u8; 5] = *b"\t;,| ";
 /// The number of lines at the start of a call log that are searched for the header.
 pub(super) const HEADER_LINES_MAX: u64 = 20;
 

@@ -85,7 +85,7 @@ impl IndexHeader {
         let (head, segments) = bytes.split_at_checked(HEADER_BYTES).ok_or("invalid header")?;
         let word = |at: usize| u32::from_be_bytes(read_array(head, at));
         let long = |at: usize| u64::from_be_bytes(read_array(head, at));
-        let segment = |bytes: &[u8]| SegmentIdentity {
+        let segment = |bytes: &[u8; SEGMENT_BYTES]| SegmentIdentity {
             from: u64::from_be_bytes(read_array(bytes, 0)),
             to: u64::from_be_bytes(read_array(bytes, 8)),
             length: u64::from_be_bytes(read_array(bytes, 16)),
@@ -97,7 +97,7 @@ impl IndexHeader {
             keys: long(8),
             inner_levels: word(16),
             root: BlockRef { offset: long(20), length: long(28), checksum: long(36) },
-            segments: segments.chunks_exact(SEGMENT_BYTES).map(segment).collect(),
+            segments: segments.as_chunks().0.iter().map(segment).collect(),
         })
     }
 }

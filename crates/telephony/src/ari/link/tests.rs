@@ -77,7 +77,7 @@ async fn respond_with(mut socket: Socket, body: impl Fn(&str) -> Option<String>)
             "message_body": body,
         });
         let echo = json!({ "type": "ChannelUserevent", "eventname": "quorumcall-echo" });
-        let echo = Some(echo).filter(|_| path.starts_with("events/user/"));
+        let echo = path.starts_with("events/user/").then_some(echo);
         for said in std::iter::once(answer).chain(echo) {
             // The link may have been dropped.
             let _ = socket.send(Message::text(said.to_string())).await;

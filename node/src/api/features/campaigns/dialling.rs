@@ -30,7 +30,7 @@ struct CachedPlanner {
 /// Runs until the future is dropped.
 pub(super) async fn run<RT: AsyncRuntime>(node: Node<RT>) {
     let mut planners = BTreeMap::new();
-    for round in 0_usize.. {
+    for round in 0..=usize::MAX {
         let mut ids: Vec<_> =
             running(node.state().view().centre()).map(|it| it.id.clone()).collect();
         if ids.is_empty() || !is_cluster_leader(&node) {

@@ -144,8 +144,9 @@ fn time_of_day_uses_centre_zone_with_older_nodes() {
     node.run(&[&until[..], &CONSENT_ARGS].concat()).assert_ok();
     let until = closed_until(&node).expect("closed").0;
     let until = jiff::Timestamp::from_millisecond(until as i64).expect("a time");
-    let local =
-        until.to_zoned(jiff::tz::TimeZone::get("Europe/Kyiv").expect("the time zone is built in"));
+    let local = until.to_zoned_datetime(
+        jiff::tz::TimeZone::get("Europe/Kyiv").expect("the time zone is built in"),
+    );
     assert_eq!((local.hour(), local.minute()), (12, 0));
 }
 

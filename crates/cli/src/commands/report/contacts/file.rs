@@ -106,7 +106,7 @@ pub(super) fn export(
     };
     let sheet = with_period(sheet, args.period(range, read.now_ms), &clock);
     // The rows may go to the same terminal as the bar.
-    let mut bar = Some(bar).filter(|_| !file.is_stdout());
+    let mut bar = (!file.is_stdout()).then_some(bar);
     let mut written = 0_u64;
     let summary = file.write(&sheet, read.contacts, stdout, &mut |writer| {
         while let Some(batch) = rows.pop()? {

@@ -15,7 +15,7 @@ use crate::replay::calls::encoding::decode;
 use crate::replay::calls::fields::Splitter;
 
 /// The field separators recognised in a database export of a queue log.
-const SEPARATORS: [u8; 4] = [b',', b';', b'\t', b'|'];
+const SEPARATORS: [u8; 4] = *b",;\t|";
 /// The number of lines at the start of an exported queue log that are searched for the header.
 const HEADER_LINES_MAX: u64 = 20;
 /// The column names of Asterisk's `queue_log` database table, in the order of [`Columns`].
@@ -222,7 +222,7 @@ pub(super) fn parse_time(text: &str) -> Option<Time> {
         Time::Utc(at.as_second())
     } else {
         let at = text.parse::<DateTime>().ok()?;
-        Time::Local(at.to_zoned(TimeZone::UTC).ok()?.timestamp().as_second())
+        Time::Local(at.to_zoned_datetime(TimeZone::UTC).ok()?.timestamp().as_second())
     };
     // Accept times from before Asterisk had queues until the end of 32-bit time.
     (1_000_000_000..=i64::from(u32::MAX)).contains(&seconds.seconds()).then_some(seconds)

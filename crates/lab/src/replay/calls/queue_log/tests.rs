@@ -53,7 +53,7 @@ fn to_database_export(text: &str, separator: &str, header: &str) -> String {
     let rows = text.lines().filter_map(|line| {
         let fields: Vec<_> = line.splitn(6, '|').collect();
         let [time, call, queue, agent, event, data] = fields[..] else { return None };
-        let time = Timestamp::from_second(time.parse().ok()?).ok()?.to_zoned(zone.clone());
+        let time = Timestamp::from_second(time.parse().ok()?).ok()?.to_zoned_datetime(zone.clone());
         let time = time.strftime("%F %T.000243").to_string();
         let mut row = vec![time, call.into(), queue.into(), agent.into(), event.into()];
         if is_joined {

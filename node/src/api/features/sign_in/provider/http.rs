@@ -91,7 +91,6 @@ mod tests {
     use proto::api::v1::with_provider_request::{Connected, Message as Heard};
     use proto::api::v1::with_provider_response::Message as Said;
     use rcgen::{CertifiedKey, KeyPair, generate_simple_self_signed};
-    use rustls::crypto::ring::default_provider;
     use rustls::pki_types::PrivatePkcs8KeyDer;
     use rustls::version::{TLS12, TLS13};
     use rustls::{RootCertStore, ServerConfig, SupportedProtocolVersion};
@@ -128,7 +127,9 @@ mod tests {
         MockProvider { certificate, tls_version }: &MockProvider,
         end: &str,
     ) -> String {
-        let config = ServerConfig::builder_with_provider(Arc::new(default_provider()));
+        #[expect(deprecated, reason = "ring lacks post-quantum key exchange; see deny.toml")]
+        let provider = Arc::new(rustls::crypto::ring::default_provider());
+        let config = ServerConfig::builder_with_provider(provider);
         let config =
             config.with_protocol_versions(&[*tls_version]).expect("the value is supported");
         let key = PrivatePkcs8KeyDer::from(certificate.signing_key.serialize_der());
