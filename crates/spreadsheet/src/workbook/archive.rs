@@ -2,6 +2,7 @@
 
 use std::borrow::Cow;
 use std::collections::BTreeMap;
+use std::error::Error as _;
 use std::io::{BufReader, Cursor, Read};
 
 use quick_xml::escape::{resolve_xml_entity, unescape};
@@ -60,6 +61,11 @@ impl<'a> Tag<'a> {
 
 fn local_name(name: &str) -> &str {
     name.bytes().position(|byte| byte == b':').map_or(name, |colon| &name[colon + 1..])
+}
+
+/// Reports the source of a parser error, because the error itself names only a category.
+fn invalid_xml(error: quick_xml::Error) -> String {
+    unreadable(error.source().unwrap_or(&error))
 }
 
 /// A ZIP archive whose entries are found regardless of letter case and path separator.
@@ -146,7 +152,7 @@ impl<'a> Archive<'a> {
                     TOKEN_BYTES_MAX + 1 - reader.get_ref().limit() as usize,
                     TOKEN_BYTES_MAX,
                 )?;
-                let event = event.map_err(unreadable)?;
+                let event = event.map_err(invalid_xml)?;
                 elements += usize::from(!matches!(event, Event::End(_) | Event::Text(_)));
                 check_limit(elements, ELEMENTS_MAX)?;
                 let goes_on = match &event {
@@ -164,12 +170,14 @@ impl<'a> Archive<'a> {
                     }
                     Event::Text(text) => on_event(Xml::Text(&text.xml10_content()))?,
                     Event::CData(text) => on_event(Xml::Text(&text.xml10_content()))?,
-                    Event::GeneralRef(name) => match name.resolve_char_ref().map_err(unreadable)? {
-                        Some(c) => on_event(Xml::Text(c.encode_utf8(&mut [0; 4])))?,
-                        None => on_event(Xml::Text(
-                            resolve_xml_entity(name).ok_or_else(|| unreadable(path))?,
-                        ))?,
-                    },
+                    Event::GeneralRef(name) => {
+                        match name.resolve_char_ref().map_err(invalid_xml)? {
+                            Some(c) => on_event(Xml::Text(c.encode_utf8(&mut [0; 4])))?,
+                            None => on_event(Xml::Text(
+                                resolve_xml_entity(name).ok_or_else(|| unreadable(path))?,
+                            ))?,
+                        }
+                    }
                     Event::Eof if depth > 0 => return Err(unreadable(path)),
                     Event::Eof => false,
                     _ => true,
