@@ -52,10 +52,10 @@ fn reply_quotes_the_history_and_the_answer_joins_its_thread() {
             .wait_for_mail("olena", "Here it is.\n\n-- \nAnna\nShop customer service");
         anna.wait_for_script("!!document.querySelector('.message[data-status=sent]')");
         assert_eq!(sent.subject(), Some("Re: Order 7"));
-        assert_eq!(sent.in_reply_to().as_text(), Some("Order7@olena"));
+        assert_eq!(Vec::from_iter(sent.in_reply_to().expect("an id").iter()), ["Order7@olena"]);
         assert!(sent.body_text(0).expect("a text").contains("\n> Де мій рахунок?"));
-        let file = sent.attachment(0).expect("an attachment");
-        assert_eq!((file.attachment_name(), text(file.contents())), (Some("рахунок.csv"), "a;b\n"));
+        let file = sent.attachments().next().expect("an attachment");
+        assert_eq!((file.attachment_name(), text(&file.decoded())), (Some("рахунок.csv"), "a;b\n"));
 
         let id = sent.message_id().expect("an id");
         centre.write("olena", "Warranty", format!("In-Reply-To: <{id}>\n\nA new matter"));
@@ -69,7 +69,7 @@ fn reply_quotes_the_history_and_the_answer_joins_its_thread() {
         assert_eq!(centre.transcripts().iter().map(Vec::len).collect::<Vec<_>>(), [3, 1, 1]);
         reply(&anna, "Welcome.");
         let last = centre.servers.wait_for_mail("olena", "Welcome.");
-        assert_eq!(last.references().as_text_list().expect("ids"), [id, "AWOrder7@olena"]);
+        assert_eq!(Vec::from_iter(last.references().expect("ids").iter()), [id, "AWOrder7@olena"]);
         assert_eq!(last.body_text(0).expect("a text").matches("Here it is.").count(), 1);
         assert_eq!(centre.servers.files("olena").len(), 2);
     });
@@ -91,11 +91,10 @@ fn auto_responders_and_bounces_cause_no_loop() {
             agent.wait_for_all(&[response]);
         }
         let acknowledgement = centre.servers.wait_for_mail("away", ACKNOWLEDGEMENT);
-        assert_eq!(
-            acknowledgement.header_raw("Auto-Submitted").map(str::trim),
-            Some("auto-replied")
-        );
-        assert_eq!(acknowledgement.header_raw("Return-Path").map(str::trim), Some("<>"));
+        let header =
+            |name: &str| acknowledgement.headers().get(name).map(|it| text(it.raw_value()).trim());
+        assert_eq!(header("Auto-Submitted"), Some("auto-replied"));
+        assert_eq!(header("Return-Path"), Some("<>"));
 
         // Another help desk responds without any marker or reference.
         centre.write("taras", "Ticket 1", "\nTicket opened");

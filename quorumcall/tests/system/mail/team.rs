@@ -114,8 +114,8 @@ fn agent_forwards_and_writes_first_and_a_supervisor_clears_the_inbox() {
         marta.fill("textbox", "To", "Maria <maria@customer.test>");
         send(&marta, "Is this fraud?");
         let forwarded = centre.servers.wait_for_mail("maria", "Is this fraud?");
-        let file = forwarded.attachment(0).unwrap();
-        assert_eq!((file.attachment_name(), file.contents()), (Some("receipt.txt"), &b"4711"[..]));
+        let file = forwarded.attachments().next().unwrap();
+        assert_eq!((file.attachment_name(), &*file.decoded()), (Some("receipt.txt"), &b"4711"[..]));
         centre.write(
             "maria",
             "Re: Fwd: Refund",
