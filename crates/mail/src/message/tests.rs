@@ -266,6 +266,20 @@ fn repairs_do_not_change_stored_fingerprints() {
 }
 
 #[test]
+fn fingerprint_hashes_id_reply_address_subject_and_date() {
+    let head = "Message-ID: <7@olena>\nFrom: olena@customer.test\nSubject: Order\n\
+        Date: Fri, 2 Jan 1970 02:00:00 +0200\n";
+    for (reply_to, address) in [
+        ("", "olena@customer.test"),
+        ("Reply-To: invalid\n", "olena@customer.test"),
+        ("Reply-To: taras@customer.test\n", "taras@customer.test"),
+    ] {
+        let stored = crate::text::digest(16, &["7@olena", address, "Order", "86400"]);
+        assert_eq!(fingerprint(format!("{head}{reply_to}\n").as_bytes()), stored, "{reply_to}");
+    }
+}
+
+#[test]
 fn part_without_headers_keeps_its_text() {
     let raw = b"Content-Type: multipart/mixed; boundary=a\n\n--a\nCall me\nback\n\nplease\n--a--\n";
     assert_eq!(ParsedMail::parse(raw).text(), "Call me\nback\n\nplease");
