@@ -23,7 +23,10 @@ const CALLS_MAX: usize = 100;
 const SAMPLING_TIME_MAX: Duration = Duration::from_secs(90);
 /// The time from an offer's appearance to the agent's click.
 const REACTION_TIME: Duration = Duration::from_millis(250);
-const CPU_PERIOD: Duration = Duration::from_secs(6);
+/// Asterisk's CPU usage for the same call varies by a third between samples, so the ratio is the
+/// median of several rounds.
+const CPU_ROUNDS: usize = 7;
+const CPU_PERIOD: Duration = Duration::from_secs(3);
 
 const LATENCY_P99_MAX: Duration = Duration::from_millis(400);
 /// The limit for a reload, a second tab, a gateway restart and a failover.
@@ -52,6 +55,50 @@ async fn answer_latency(agent: &Tab<'_>, customer: &Phone) -> Duration {
     Duration::from_secs_f64(millis / 1000.0)
 }
 
+fn go_offline(agent: &Tab<'_>) {
+    agent.press("Alt+P");
+    agent.click("menuitem", "Go offline");
+    agent.find("heading", "Offline");
+}
+
+/// Returns Asterisk's CPU usage above idle for a call to `agent`'s softphone, relative to a call to
+/// Borys's desk phone. The calls alternate, so that a change in the machine's speed affects both.
+async fn measure_cpu_ratio(
+    centre: &PhoneFixture,
+    site: &Site,
+    agent: &Tab<'_>,
+    customer: &Phone,
+) -> f64 {
+    let percent_of_core = || site.asterisk.cpu_usage(CPU_PERIOD) * 100.0;
+    let borys = site.asterisk.phone("borys");
+    let mut ratios = Vec::new();
+    for _ in 0..CPU_ROUNDS {
+        let call = agent.take_call(customer).await;
+        let softphone = percent_of_core();
+        agent.end_call(&call).await;
+        go_offline(agent);
+
+        log_in(&borys).await;
+        let idle = percent_of_core();
+        let (call, _) = connect_call(customer, &borys, "borys").await;
+        let desk = percent_of_core();
+        call.hang_up();
+        centre.wait_for_no_contacts();
+        borys.call("*47").until_ended().await;
+        agent.perform("Go online");
+        agent.go_available();
+
+        let ratio = (softphone - idle) / (desk - idle);
+        println!(
+            "Asterisk's CPU, % of a core: idle {idle:.2}, one desk phone call {desk:.2}, \
+             one softphone call {softphone:.2}; ratio above idle {ratio:.2}"
+        );
+        ratios.push(ratio);
+    }
+    ratios.sort_by(f64::total_cmp);
+    ratios[CPU_ROUNDS / 2]
+}
+
 #[test]
 #[ignore = "a benchmark"]
 fn latency_silence_and_cpu_meet_targets() {
@@ -60,40 +107,21 @@ fn latency_silence_and_cpu_meet_targets() {
         let [mut kyiv, mut lviv] = Site::kyiv_and_lviv(&centre);
         let customer = kyiv.asterisk.caller(CUSTOMER);
 
-        let borys = kyiv.asterisk.phone("borys");
-        log_in(&borys).await;
-        let (call, _) = connect_call(&customer, &borys, "borys").await;
-        let desk_cpu = kyiv.asterisk.cpu_usage(CPU_PERIOD);
-        call.hang_up();
-        centre.wait_for_no_contacts();
-        borys.call("*47").until_ended().await;
-        let idle_cpu = kyiv.asterisk.cpu_usage(CPU_PERIOD / 2);
-
         let mut longest_silence = {
             let laptop = Laptop::start(&centre, "lena");
             let lena = laptop.start_shift(&centre, &lviv);
             let call = lena.take_call(&customer).await;
             let silence = fail_over(&mut lviv, &kyiv, &lena, &call).await;
             lena.end_call(&call).await;
-            lena.press("Alt+P");
-            lena.click("menuitem", "Go offline");
-            lena.find("heading", "Offline");
+            go_offline(&lena);
             silence
         };
         println!("customer's silence, failover: {longest_silence:.2?}");
 
         let laptop = Laptop::start(&centre, "anna");
         let mut anna = laptop.start_shift(&centre, &kyiv);
-        let call = anna.take_call(&customer).await;
-        let softphone_cpu = kyiv.asterisk.cpu_usage(CPU_PERIOD);
-        anna.end_call(&call).await;
-        let cpu_ratio = (softphone_cpu - idle_cpu) / (desk_cpu - idle_cpu);
-        let [idle, desk, softphone] =
-            [idle_cpu, desk_cpu, softphone_cpu].map(|usage| usage * 100.0);
-        println!(
-            "Asterisk's CPU, % of a core: idle {idle:.2}, one desk phone call {desk:.2}, \
-             one softphone call {softphone:.2}; ratio above idle {cpu_ratio:.2}"
-        );
+        let cpu_ratio = measure_cpu_ratio(&centre, &kyiv, &anna, &customer).await;
+        println!("Asterisk's CPU above idle, softphone to desk phone: median {cpu_ratio:.2}");
 
         let (mut latencies, start) = (Vec::new(), Instant::now());
         while latencies.len() < CALLS_MAX && start.elapsed() < SAMPLING_TIME_MAX {
