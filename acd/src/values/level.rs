@@ -4,7 +4,7 @@
 //! Released values never change. [`rules`](crate::rules) explains how to add a level.
 
 /// The highest feature level that this binary supports.
-pub const LATEST: u32 = 6;
+pub const LATEST: u32 = 7;
 
 // Level 1
 
@@ -231,7 +231,8 @@ pub const WORKFORCE: u32 = 5;
 /// that has lost its disk.
 pub const SITE_JOIN_TOKENS: u32 = 5;
 
-// Level 6: every change to replicated behaviour since release 0.1.5.
+// Level 6
+
 /// The feature level from which a checkpoint carries the state hashes of all nodes.
 pub const FULL_CHECKPOINTS: u32 = 6;
 /// The feature level from which the limits on sign-in sessions, invitations, call leases, routing
@@ -291,3 +292,23 @@ pub const FLOW_DESTINATIONS: u32 = 6;
 /// The feature level that introduced trunk limits, the marketing scope of the do-not-call list, the
 /// frequency limit, answering-machine detection and additions to call lists.
 pub const OUTBOUND_LIMITS: u32 = 6;
+
+// Level 7
+
+/// The feature level from which every outbound call passes one gate, which normalises its number,
+/// rejects impossible and premium numbers, and applies the do-not-call list.
+pub const OUTBOUND_GATE: u32 = 7;
+/// The feature level from which campaigns have a default frequency limit and opt-out key, a pause
+/// withdraws previews, and a customer who called back is not dialled again.
+pub const CAMPAIGN_SAFEGUARDS: u32 = 7;
+/// The feature level from which an account is bound to the issuer and subject of its SSO identity,
+/// and only the newest invitation is valid.
+pub const ACCOUNT_BINDING: u32 = 7;
+/// The feature level from which a phone logs in only an active agent, and needs a PIN unless it is
+/// the agent's own.
+pub const PHONE_ACCESS: u32 = 7;
+/// The feature level from which a recording's pause survives transfers, and keypad digits are not
+/// stored in readable form.
+pub const CALL_PRIVACY: u32 = 7;
+/// The feature level from which an erasure also removes a customer's pending files.
+pub const COMPLETE_ERASURE: u32 = 7;

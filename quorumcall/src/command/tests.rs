@@ -53,7 +53,7 @@ fn node_noun_has_operator_and_daemon_subcommands() {
 #[test]
 fn version_names_the_feature_level() {
     let (_, version, _) = run_line("--version");
-    assert_eq!(version, "quorumcall 0.1.6 (feature level 6)\n");
+    assert_eq!(version, "quorumcall 0.2.0 (feature level 7)\n");
 }
 
 #[test]
