@@ -8,11 +8,12 @@ use proto::stored::v1::MessageAttachment;
 
 use crate::config::MailboxConfig;
 use crate::error::MailError;
+use crate::forward;
 use crate::participants::{MailThread, ThreadMail};
 use crate::text::single_line;
 use crate::thread::{OwnMessageId, correspondence_tag};
 
-pub(crate) const QUOTED_MESSAGES_MAX: usize = 10;
+const QUOTED_MESSAGES_MAX: usize = 10;
 
 /// Returns the Message-ID of an agent's or automatic mail.
 fn own_message_id(
@@ -62,6 +63,7 @@ fn references_of(
     ids.iter().map(|id| format!("<{id}>")).collect()
 }
 
+/// Composes a mail. A forward must have been completed by [`forward::load`].
 pub(crate) fn compose(config: &MailboxConfig, reply: &OutgoingReply) -> Result<Message, MailError> {
     let (thread, content) = (MailThread::new(&reply.history), &reply.content);
     let no_address = || MailError::Undeliverable("the mail has no valid reply address".to_owned());
@@ -71,7 +73,7 @@ pub(crate) fn compose(config: &MailboxConfig, reply: &OutgoingReply) -> Result<M
     let earlier = if content.is_forward {
         thread.0.iter().collect()
     } else {
-        thread.shared_with(&recipients)
+        thread.continued_by(&recipients)
     };
     let subject = subject_of(reply, &earlier);
     let id = own_message_id(config, reply, (&reply.contact, reply.seq), first, &subject);
@@ -105,7 +107,11 @@ pub(crate) fn compose(config: &MailboxConfig, reply: &OutgoingReply) -> Result<M
         if let Some(signature) = &config.signature {
             text.extend(["\n\n-- \n", &signature.replace("{agent}", &reply.content.sender_name)]);
         }
-        text += &quote_history(config, &earlier);
+        text += &if content.is_forward {
+            forward::render(config, &reply.history)
+        } else {
+            quote_history(config, &thread.delivered_to(&recipients))
+        };
     }
     let text = SinglePart::plain(text);
     let mail = if reply.files.is_empty() {
@@ -181,6 +187,7 @@ fn lines_before_quote(text: &str) -> Vec<&str> {
 #[cfg(test)]
 mod tests {
     use proto::api::v1::RecordedMessage;
+    use proto::api::v1::recorded_message::Delivery;
     use proto::stored::v1::{MessageAuthor, MessageContent, PostedMessage};
 
     use super::*;
@@ -206,7 +213,8 @@ mod tests {
                 content: Some(content(pair)),
                 ..PostedMessage::default()
             };
-            RecordedMessage { message: Some(message), ..RecordedMessage::default() }
+            let delivery = Delivery::Sent.into();
+            RecordedMessage { message: Some(message), delivery, ..RecordedMessage::default() }
         });
         let file =
             MessageAttachment { name: "ціни.csv".into(), ..MessageAttachment::default() };

@@ -11,6 +11,7 @@ mod config;
 mod cursor;
 mod download;
 mod error;
+mod forward;
 mod imap;
 mod mailbox;
 mod message;
@@ -26,6 +27,8 @@ mod server_tests;
 mod smtp;
 mod text;
 mod thread;
+#[cfg(test)]
+mod thread_tests;
 mod triage;
 
 pub use config::{MailboxConfig, MailboxToml};

@@ -11,18 +11,14 @@ use tokio::sync::{Mutex, Semaphore};
 use upstream::originals::{OriginalError, OriginalPart};
 
 use crate::account::Account;
-use crate::compose::{QUOTED_MESSAGES_MAX, compose};
+use crate::compose::compose;
 use crate::config::MailboxConfig;
 use crate::imap::ImapConnection;
-use crate::participants::MailThread;
 use crate::reader::MailReader;
-use crate::sent;
-use crate::{original, smtp};
+use crate::{forward, original, sent, smtp};
 
 /// The maximum number of concurrent downloads. Servers limit the connections of a user.
 const DOWNLOADS_MAX: usize = 2;
-/// The maximum size of the received attachments in a forwarded mail.
-const FORWARDED_BYTES_MAX: u64 = 25_000_000;
 
 /// One IMAP folder, and the SMTP server for its replies.
 pub struct Mailbox {
@@ -44,34 +40,14 @@ impl Mailbox {
         }
     }
 
-    /// Composes a reply. A forwarded mail also gets the received attachments of the mails that it quotes.
+    /// Composes a reply, or a forward with the originals of its mails.
     async fn to_mail(&self, reply: &OutgoingReply) -> Result<Message, InboxError> {
         if !reply.content.is_forward {
             return Ok(compose(&self.account.config, reply)?);
         }
-        let (mut whole, mut bytes) = (reply.clone(), 0);
-        let quoted = MailThread::new(&reply.history).0.into_iter().rev().take(QUOTED_MESSAGES_MAX);
-        for mail in Vec::from_iter(quoted.filter(|mail| mail.is_received)) {
-            for (index, file) in mail.content.attachments.iter().enumerate() {
-                bytes += file.bytes;
-                if bytes > FORWARDED_BYTES_MAX {
-                    return Err(InboxError::Undeliverable(
-                        "the attachments to forward exceed 25 MB".to_owned(),
-                    ));
-                }
-                let fetched = self
-                    .fetch_original(&mail.content.locator, OriginalPart::Attachment(index))
-                    .await;
-                whole.files.push(fetched.map_err(|error| match error {
-                    OriginalError::Unavailable(why) => InboxError::Temporary(why),
-                    error => {
-                        InboxError::Undeliverable(format!("cannot forward {}: {error}", file.name))
-                    }
-                })?);
-                whole.content.attachments.push(file.clone());
-            }
-        }
-        Ok(compose(&self.account.config, &whole)?)
+        let fetch =
+            |locator: String, part| async move { self.fetch_original(&locator, part).await };
+        Ok(compose(&self.account.config, &forward::load(reply, fetch).await?)?)
     }
 }
 

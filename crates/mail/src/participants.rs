@@ -4,7 +4,8 @@ use std::collections::BTreeSet;
 
 use jiff::Timestamp;
 use proto::api::v1::RecordedMessage;
-use proto::stored::v1::{MessageAuthor, MessageContent};
+use proto::api::v1::recorded_message::Delivery;
+use proto::stored::v1::{MessageAuthor, MessageContent, PostedMessage};
 
 use crate::thread::{address_key, is_same_topic};
 
@@ -16,6 +17,16 @@ pub(crate) struct ThreadMail<'a> {
     pub content: &'a MessageContent,
     /// The [`address_key`]s of the sender and the recipients, without the mailbox.
     audience: BTreeSet<String>,
+    /// Whether the whole audience is known to have the mail.
+    is_delivered: bool,
+}
+
+/// Returns whether a received message is a bounce, or a gateway's notice about a failed reply.
+/// Triage removes the `From` of every delivery report.
+fn is_bounce(posted: &PostedMessage, content: &MessageContent) -> bool {
+    let is_report =
+        content.from.is_empty() && (content.reply_to.is_empty() || !content.own_address.is_empty());
+    is_report || posted.id.starts_with("undelivered ")
 }
 
 /// A thread's mails, oldest first. A received mail counts only if it is the first, or if an earlier
@@ -26,12 +37,19 @@ impl<'a> MailThread<'a> {
     pub fn new(history: &'a [RecordedMessage]) -> Self {
         let mut thread = Self(Vec::new());
         for record in history {
-            let Some((author, Some(content))) =
-                record.message.as_ref().map(|it| (it.author(), &it.content))
-            else {
-                continue;
-            };
+            let Some(posted) = &record.message else { continue };
+            let Some(content) = posted.content.as_ref().filter(|it| !it.is_note) else { continue };
+            let author = posted.author();
             let is_received = author == MessageAuthor::Customer;
+            let is_delivered = if !is_received {
+                record.delivery() == Delivery::Sent
+            } else if is_bounce(posted, content) {
+                // A bounce does not reliably identify its mail or recipient.
+                thread.0.iter_mut().for_each(|mail| mail.is_delivered &= mail.is_received);
+                false
+            } else {
+                true
+            };
             let correspondent = match author {
                 MessageAuthor::Customer
                     if !content.reply_to.is_empty()
@@ -49,7 +67,7 @@ impl<'a> MailThread<'a> {
                 all.filter(|it| !it.is_empty()).map(|it| address_key(it)).collect();
             audience.remove(&address_key(&content.own_address));
             let at = Timestamp::from_millisecond(record.at_ms.cast_signed()).unwrap_or_default();
-            thread.0.push(ThreadMail { is_received, at, record, content, audience });
+            thread.0.push(ThreadMail { is_received, at, record, content, audience, is_delivered });
         }
         thread
     }
@@ -70,9 +88,15 @@ impl<'a> MailThread<'a> {
             && self.0.iter().any(|it| is_same_topic(&it.content.subject, &mail.subject))
     }
 
-    /// Returns the mails that all participants among `recipients` already have. A reply to the customer
-    /// thus never quotes an exchange with a third party.
-    pub fn shared_with(&self, recipients: &[&String]) -> Vec<&ThreadMail<'a>> {
+    /// Returns the mails that every one of `recipients` already has. Only these may be quoted.
+    pub fn delivered_to(&self, recipients: &[&String]) -> Vec<&ThreadMail<'a>> {
+        let keys: BTreeSet<_> = recipients.iter().map(|it| address_key(it)).collect();
+        self.0.iter().filter(|mail| mail.is_delivered && keys.is_subset(&mail.audience)).collect()
+    }
+
+    /// Returns the mails that a reply to `recipients` continues: those that name all participants
+    /// among them. They determine the reply's default subject and threading headers.
+    pub fn continued_by(&self, recipients: &[&String]) -> Vec<&ThreadMail<'a>> {
         let known: BTreeSet<_> =
             recipients.iter().filter(|it| self.includes(it)).map(|it| address_key(it)).collect();
         self.0.iter().filter(|mail| !known.is_empty() && known.is_subset(&mail.audience)).collect()

@@ -183,15 +183,15 @@ impl<'a, S: InboxSource> Outbox<'a, S> {
             let request =
                 api::ListMessagesRequest { contact, linearizable: true, ..Default::default() };
             let page = client.ask(request).await?;
-            reply.history = page.messages;
-            let is_note = |it: &api::RecordedMessage| {
-                it.message.iter().flat_map(|it| &it.content).any(|it| it.is_note)
-            };
-            reply.history.retain(|earlier| earlier.seq < seq && !is_note(earlier));
+            let applied = page.freshness.as_ref().map_or(0, |freshness| freshness.applied);
+            reply.history = self.read_thread(recorded, applied).await?;
             if reply.last_customer_message().is_none() {
-                // The contact of a returned reply begins with a notice instead.
-                let applied = page.freshness.as_ref().map_or(0, |freshness| freshness.applied);
-                reply.history = self.read_thread(recorded, applied).await?;
+                let is_received = |it: &api::RecordedMessage| {
+                    it.message.as_ref().is_some_and(|it| it.author() == MessageAuthor::Customer)
+                };
+                let received =
+                    page.messages.into_iter().filter(|it| it.seq < seq && is_received(it));
+                reply.history = received.chain(std::mem::take(&mut reply.history)).collect();
             }
             if reply.last_customer_message().is_none() && reply.content.to.is_empty() {
                 let error =

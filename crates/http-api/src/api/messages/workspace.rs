@@ -49,6 +49,8 @@ struct Envelope {
     cc: Vec<String>,
     subject: String,
     forward: bool,
+    /// The messages to forward, each as its contact and sequence number, separated by a space.
+    forwarded: Vec<String>,
 }
 
 #[derive(Deserialize)]
@@ -142,9 +144,16 @@ async fn send(
 ) -> Result<Response<Body>, Problem> {
     let NewReply { token, client_id, text, read, attachments, envelope } =
         parse_message(body).await?;
-    let Envelope { to, cc, subject, forward: is_forward } = envelope;
-    let mut content =
-        stored::MessageContent { text, to, cc, subject, is_forward, ..Default::default() };
+    let Envelope { to, cc, subject, forward: is_forward, forwarded: references } = envelope;
+    let mut content = stored::MessageContent {
+        text,
+        to,
+        cc,
+        subject,
+        is_forward,
+        references,
+        ..Default::default()
+    };
     for UploadedFile { asset, name, size: bytes, media_type } in attachments {
         let asset = Some(parse_asset(&asset, bytes)?);
         content.attachments.push(stored::MessageAttachment { name, media_type, bytes, asset });

@@ -6,16 +6,19 @@ use std::time::Duration;
 use acd::Centre;
 use acd::board::Board;
 use acd::contact::{QueuePosition, Stage};
-use acd::ids::{InboxId, PrincipalId, QueueId, ThreadKey};
+use acd::features::conversations::MessageBody;
+use acd::ids::{ContactId, InboxId, PrincipalId, QueueId, ThreadKey};
 use acd::record::MessageRecord;
 use acd::time::{LogTime, Millis};
 use openraft_rt::AsyncRuntime;
 use proto::api::v1 as api;
+use proto::api::v1::recorded_message::Delivery;
 use proto::api::v1::thread_status::Stage as ThreadStage;
-use storage::records::{Expiry, SearchKey, cursor_time};
+use storage::StorageError;
+use storage::records::{Expiry, SearchKey, cursor_of, cursor_time};
 use tonic::Status;
 
-use super::records::message_to_wire;
+use super::records::{MessageReader, message_to_wire};
 use super::{MessagesService, PAGE_MESSAGES_MAX, check_inbox_access, lagging_error, page_size};
 use crate::api::reads::service::pagination::{PageRequest, read_page};
 use crate::api::reads::service::{Viewer, malformed};
@@ -64,6 +67,7 @@ impl<RT: AsyncRuntime> MessagesService<RT> {
             if newest_first {
                 messages.reverse();
             }
+            add_delivery_results(reader, &mut messages)?;
             Ok(api::GetThreadResponse {
                 freshness: Some(freshness),
                 more: !newest_first && next.is_some() && !messages.is_empty(),
@@ -74,6 +78,34 @@ impl<RT: AsyncRuntime> MessagesService<RT> {
         })
         .await
     }
+}
+
+/// Sets the delivery status of the replies among `messages`. Mailboxes quote only sent replies.
+fn add_delivery_results(
+    reader: &MessageReader,
+    messages: &mut [api::RecordedMessage],
+) -> Result<(), StorageError> {
+    let mut contacts = BTreeMap::<_, BTreeMap<_, _>>::new();
+    for reply in messages {
+        if reply.message.as_ref().is_some_and(|posted| posted.needs_delivery) {
+            reply.set_delivery(Delivery::Pending);
+            contacts.entry(reply.contact.clone()).or_default().insert(reply.seq, reply);
+        }
+    }
+    for (contact, mut replies) in contacts {
+        // Recorded ids are valid.
+        let Ok(contact) = ContactId::new(&contact) else { continue };
+        reader.visit_transcript(&contact, |logged, message| {
+            if let MessageBody::Delivery(result) = &message.body
+                && let Some(reply) = replies.get_mut(&message.seq)
+                && cursor_of(logged) > reply.cursor
+            {
+                let failure = result.failure.as_ref();
+                reply.set_delivery(failure.map_or(Delivery::Sent, |_| Delivery::Failed));
+            }
+        })?;
+    }
+    Ok(())
 }
 
 /// The statuses of some threads, whose queue positions are computed after the state is released.
