@@ -2,13 +2,18 @@
 
 /**
  * @typedef {import('../components/transcript.js').Attachment} Attachment
- * @typedef {{mode: string, to: string, cc: string, subject: string}} Envelope The fields as typed. `mode` is `reply`,
- *   `reply-all`, `forward` or `note`.
+ * @typedef {{
+ *   mode: string, to: string, cc: string, subject: string, forwarded?: string[], hasTypedRecipients?: boolean,
+ * }} Envelope The fields as typed. `mode` is `reply`, `reply-all`, `forward` or `note`. `forwarded` names the mails that
+ *   a forward includes.
  * @typedef {{
  *   client_id: string, token: number, text: string, attachments: Attachment[], read: number, at: string,
  *   seq?: number, failure?: string, envelope?: Envelope,
  * }} Reply A submitted reply that is not in the transcript yet. It has `seq` once stored, or `failure` if rejected.
- * @typedef {{text: string, attachments: Attachment[], outbox: Reply[], envelope?: Envelope}} DraftContent
+ * @typedef {{text: string, attachments: Attachment[], envelope?: Partial<Envelope>}} Box The content of the reply box.
+ *   The fields that `envelope` lacks follow from the thread.
+ * @typedef {Box & {outbox: Reply[], hidden?: Box}} DraftContent `hidden` is the reply while the box shows a note, and
+ *   vice versa.
  */
 
 const PREFIX = 'quorumcall.draft '
@@ -17,10 +22,11 @@ const REVIEW_KEY = / review \d+ /
 /** How long a draft waits for a contact that was requeued while its agent was disconnected. */
 const ORPHAN_LIFETIME_MS = 12 * 3_600_000
 
+/** @param {string | null} key A key of `localStorage`. */
+export const isDraftKey = key => Boolean(key?.startsWith(PREFIX))
+
 const storedKeys = () =>
-  Array.from({length: localStorage.length}, (_, index) => localStorage.key(index) ?? '').filter(key =>
-    key.startsWith(PREFIX),
-  )
+  Array.from({length: localStorage.length}, (_, index) => localStorage.key(index) ?? '').filter(isDraftKey)
 
 /** @param {string} key @param {number} now */
 const isOld = (key, now) => now - JSON.parse(localStorage.getItem(key) ?? '{}').savedAt > ORPHAN_LIFETIME_MS
@@ -47,7 +53,7 @@ export class Draft {
   /** @param {Partial<DraftContent>} changes */
   write(changes) {
     const content = {...this.read(), ...changes, savedAt: Date.now()}
-    if (!content.text && !content.attachments.length && !content.outbox.length && !content.envelope)
+    if (!content.text && !content.attachments.length && !content.outbox.length && !content.envelope && !content.hidden)
       return this.remove()
     this.#unsaved = JSON.stringify(content)
     try {

@@ -1,6 +1,12 @@
 import assert from 'node:assert/strict'
 import {test} from 'node:test'
-import {defaultEnvelope, envelopeDefect, parseAddresses} from '../../app/screens/agent/conversation/envelope.js'
+import {
+  defaultEnvelope,
+  envelopeDefect,
+  forwardableMails,
+  parseAddresses,
+  toHeaders,
+} from '../../app/screens/agent/conversation/envelope.js'
 
 const mail = {
   author: 'customer',
@@ -24,6 +30,28 @@ test('reply to all omits the mailbox and duplicates', () => {
 test('a reply after a forward goes to the person who wrote', () => {
   assert.equal(defaultEnvelope('reply', [mail, {author: 'agent', forward: true, to: ['c@y.test']}], '').to, 'a@x.test')
   assert.equal(envelopeDefect(defaultEnvelope('forward', [mail], 'a@x.test')), 'no-recipient')
+})
+
+test('a forward proposes only the received mails of the customer', () => {
+  const thread = [
+    mail,
+    {author: 'system', note: true},
+    {author: 'agent', delivery: 'failed', to: ['a@x.test']},
+    {author: 'agent', delivery: 'pending', to: ['a@x.test']},
+    {author: 'agent', delivery: 'sent', forward: true, to: ['c@y.test']},
+    {author: 'customer', from: 'c@y.test', reply_to: 'c@y.test'},
+    {author: 'customer', reply_to: 'a@x.test', own_address: 'support@shop.test', text: 'A bounce'},
+    {author: 'customer', from: 'b@x.test', reply_to: 'b@x.test', cc: ['A@x.test']},
+  ].map((message, index) => ({...message, contact: 'c1', seq: index + 1}))
+  assert.deepEqual(
+    forwardableMails(thread).map(({seq}) => seq),
+    [1, 5, 6, 7, 8],
+  )
+  const forward = {...defaultEnvelope('forward', thread, ''), to: 'd@z.test'}
+  assert.deepEqual(toHeaders(forward).forwarded, ['c1 1', 'c1 8'])
+  assert.equal(envelopeDefect(forward), undefined)
+  assert.equal(envelopeDefect({...forward, forwarded: []}), 'no-mail')
+  assert.equal(envelopeDefect({...forward, forwarded: Array(11).fill('c1 1')}), 'too-many-mails')
 })
 
 test('pasted lists lose only their display names', () => {

@@ -2,6 +2,7 @@
 
 mod ingestion;
 mod login;
+mod privacy;
 mod replies;
 mod review;
 mod served_sites;

@@ -20,13 +20,13 @@ const WITH_RECEIPT: &str = "Cc: taras@customer.test\nContent-Type: multipart/mix
     --b\n\nWhere is my refund?\n--b\nContent-Disposition: attachment; filename=receipt.txt\n\n4711\n--b--";
 
 /// Adds the team, and returns a mailbox whose rule sends the customers' mail to it.
-fn configure(centre: &MailCentre) -> String {
+pub(super) fn configure(centre: &MailCentre) -> String {
     let file = centre.write_file("team.toml", TEAM);
     centre.fixture.world.must_run(&["apply", "-f", &file, "--yes", "--reason", "test"]);
     MailCentre::mailbox() + "[[mailbox.rule]]\nfrom = '@customer.test'\nqueue = 'desk'\n"
 }
 
-fn send(page: &Page<'_>, text: &str) {
+pub(super) fn send(page: &Page<'_>, text: &str) {
     page.fill("textbox", "Reply", text);
     send_draft(page);
     page.wait_for_all(&[text]);
@@ -122,7 +122,7 @@ fn agent_forwards_and_writes_first_and_a_supervisor_clears_the_inbox() {
             format!("In-Reply-To: <{}>\n\nNo fraud.", forwarded.message_id().unwrap()),
         );
         marta.wait_for_all(&["No fraud."]);
-        marta.fill("textbox", "To", "olena@customer.test");
+        marta.click("button", "Reply");
         send(&marta, "It is approved.");
         let approval = centre.servers.wait_for_mail("olena", "It is approved.");
         assert!(!approval.body_text(0).unwrap().contains("fraud"));

@@ -5,7 +5,7 @@ import {sendRest} from '../../../notes.js'
 import {act, begin, isFirst, sit} from '../../../seat.js'
 import {announce} from '../../components/toast.js'
 import {get} from '../../core/api.js'
-import {Draft, expireDrafts} from '../../core/drafts.js'
+import {Draft, expireDrafts, isDraftKey} from '../../core/drafts.js'
 import {isolate} from '../../core/format.js'
 import {t} from '../../core/i18n.js'
 import {describeKeys} from '../../core/shortcuts.js'
@@ -54,6 +54,8 @@ export class Workspace {
     this.agent = agent
     this.signal = signal
     keepFor(agent)
+    // Tabs share their drafts, and each must show what it would send.
+    addEventListener('storage', ({key}) => isDraftKey(key) && this.invalidate(), {signal})
     /** Settles when the code lists have loaded. */
     this.choicesLoaded = this.#loadChoices()
   }
@@ -186,7 +188,7 @@ export class Workspace {
     const before = this.interactions
     this.interactions = contacts.map(contact => {
       const known = before.find(({key}) => key === keyOf(contact))
-      const interaction = known ?? new Interaction(contact, this.invalidate)
+      const interaction = known ?? new Interaction(contact, this.invalidate, !isSameSession)
       const wasAnswered = known?.isOffered && contact.state !== 'offered'
       interaction.update(contact)
       this.#updateConversation(interaction)

@@ -13,6 +13,7 @@ import {bind} from '../shortcuts.js'
 import {CannedReplies} from './canned-replies.js'
 import {envelopeDefect} from './envelope.js'
 import {EnvelopeFields} from './envelope-fields.js'
+import {hasContent, withAttachment, withFailedMessage} from './modes.js'
 
 const TEXT_BYTES_MAX = 16_384
 const FILE_BYTES_MAX = 10_000_000
@@ -50,7 +51,7 @@ export class Composer {
       this.#picker.value = ''
       this.field.focus()
     }
-    this.head = new EnvelopeFields(state, envelope => this.#save({envelope}), this.field)
+    this.head = new EnvelopeFields(state, this.field)
     this.element = h(
       'div',
       {class: 'composer'},
@@ -62,35 +63,41 @@ export class Composer {
     )
   }
 
-  /** Whether the agent has written or attached anything. */
-  get hasContent() {
-    const {text, attachments} = this.state.draft.read()
-    return text.trim() !== '' || attachments.length + this.#uploading.size > 0
+  /** Whether the visible box has a text or files. */
+  get #hasContent() {
+    return hasContent(this.state.draft.read()) || this.#visibleUploads.length > 0
+  }
+
+  /** Whether the agent has written or attached anything, in any mode. */
+  get hasDraft() {
+    const content = this.state.draft.read()
+    return hasContent(content) || hasContent(content.hidden) || this.#uploading.size > 0
+  }
+
+  get #visibleUploads() {
+    return this.state.mode === 'note' ? [] : [...this.#uploading]
   }
 
   /** Why the draft cannot be sent, if there is a reason. */
   get #defect() {
-    const {envelope, mode, draft, hasThread} = this.state
+    const {envelope, mode, hasThread} = this.state
     if (new TextEncoder().encode(this.field.value.trim()).length > TEXT_BYTES_MAX) return t('conversation-too-long')
-    if (mode === 'note') return draft.read().attachments.length > 0 && t('conversation-note-files')
-    const defect = envelope && hasThread && this.hasContent && envelopeDefect(envelope)
+    const defect = mode !== 'note' && envelope && hasThread && this.#hasContent && envelopeDefect(envelope)
     return defect && t(`conversation-envelope-${defect}`)
   }
 
   get #canSend() {
     const {envelope, hasThread} = this.state
-    return this.hasContent && !this.#defect && !this.#uploading.size && (hasThread || !envelope)
+    return this.#hasContent && !this.#defect && !this.#visibleUploads.length && (hasThread || !envelope)
   }
 
-  /** Appends the text of a failed reply to the draft. Its files must be attached again. @param {import('../../../components/transcript.js').Message} reply */
-  edit(reply) {
-    this.#save({text: [this.field.value, reply.text].filter(Boolean).join('\n')})
-    const {note, forward, to, cc = [], subject} = reply
-    const mode = note ? 'note' : forward ? 'forward' : 'reply'
-    if (note || to?.length)
-      this.#save({envelope: {mode, to: to?.join(', ') ?? '', cc: cc.join(', '), subject: subject ?? ''}})
-    this.state.outbox.remove([reply])
-    if (reply.attachments.length) toast(t('conversation-attach-again'), {tone: 'warn'})
+  /** Returns a failed message to the reply box. Its files must be attached again. @param {import('../../../components/transcript.js').Message} failed */
+  edit(failed) {
+    const content = withFailedMessage(this.state.draft.read(), failed)
+    if (!content) return toast(t('conversation-finish-draft'), {tone: 'warn'})
+    this.state.edit(content)
+    this.state.outbox.remove([failed])
+    if (failed.attachments.length) toast(t('conversation-attach-again'), {tone: 'warn'})
     this.field.focus()
   }
 
@@ -105,9 +112,9 @@ export class Composer {
     field.ariaInvalid = String(Boolean(this.#defect))
     const files = [
       ...attachments.map((file, index) =>
-        this.#fileChip(file, () => this.#save({attachments: attachments.toSpliced(index, 1)})),
+        this.#fileChip(file, () => this.state.edit({attachments: attachments.toSpliced(index, 1)})),
       ),
-      ...[...this.#uploading].map(file => this.#fileChip(file, () => this.#endUpload(file))),
+      ...this.#visibleUploads.map(file => this.#fileChip(file, () => this.#endUpload(file))),
     ]
     const recipient = this.state.transcript.find(({author, reply_to}) => author === 'customer' && reply_to)?.reply_to
     const tool = {kind: 'ghost', iconOnly: true}
@@ -125,7 +132,6 @@ export class Composer {
         h(
           'small',
           {class: 'truncate grow'},
-          this.state.mode === 'forward' && t('conversation-forward-hint'),
           !this.state.envelope &&
             this.isMail &&
             recipient &&
@@ -165,16 +171,8 @@ export class Composer {
     )
   }
 
-  /** @param {Partial<import('../../../core/drafts.js').DraftContent>} changes */
-  #save(changes) {
-    this.state.draft.write(changes)
-    this.state.workspace.invalidate()
-  }
-
   #onInput() {
-    // A mail that arrives during the typing must not change the recipients.
-    const {envelope, hasThread} = this.state
-    this.#save({text: this.field.value, ...(hasThread && {envelope})})
+    this.state.edit({text: this.field.value})
     if (this.field.value) this.state.reportTyping()
   }
 
@@ -208,8 +206,7 @@ export class Composer {
       this.#lastUpload = request.catch(() => {})
       const {asset} = await request
       const attachment = {asset, name: file.name, size: file.size, media_type: file.type || undefined}
-      if (this.#uploading.has(file) && interaction.isActive)
-        this.#save({attachments: [...draft.read().attachments, attachment]})
+      if (this.#uploading.has(file) && interaction.isActive) this.state.edit(withAttachment(draft.read(), attachment))
     } catch (error) {
       reject(describeError(error))
     }

@@ -16,6 +16,7 @@ import {chime, notify} from '../ring.js'
 import {timer} from '../timer.js'
 import {dial} from '../toolbar.js'
 import {Composer} from './composer.js'
+import {customerMails} from './envelope.js'
 import {openParkDialog} from './park.js'
 import {ConversationState} from './state.js'
 import {findNumber} from './text.js'
@@ -90,7 +91,7 @@ export class Conversation {
       toast(t('conversation-still-sending'), {tone: 'warn'})
       return false
     }
-    if (!this.composer.hasContent && !outbox.replies.some(({failure}) => failure)) return true
+    if (!this.composer.hasDraft && !outbox.replies.some(({failure}) => failure)) return true
     return openDialog({
       title: t('conversation-discard-title'),
       body: h('p', null, t('conversation-discard-detail')),
@@ -108,7 +109,10 @@ export class Conversation {
     const {contact} = this.interaction
     const {phone = '', customer, unverified} = contact.attributes
     const address = addressOf(contact)
-    const number = findNumber(this.state.messages) || parseNumber(phone) || (address.startsWith('+') ? address : '')
+    const {messages, transcript} = this.state
+    // The numbers in a side conversation are not the customer's.
+    const own = this.state.status.has_envelope ? customerMails(transcript) : messages
+    const number = findNumber(own) || parseNumber(phone) || (address.startsWith('+') ? address : '')
     return dial(this.workspace, {number, customer: unverified ? undefined : customer || address || undefined})
   }
 

@@ -1,8 +1,9 @@
-/** The head of the reply box: the kind of message, and an e-mail's recipients and subject. */
+/** The head of the reply box: the kind of message, an e-mail's recipients and subject, and the mails to forward. */
 
 import {segmented} from '../../../components/widgets.js'
 import {h, patch} from '../../../core/dom.js'
 import {t} from '../../../core/i18n.js'
+import {forwardList} from './forward-list.js'
 
 /** @type {('to' | 'cc' | 'subject')[]} */
 const FIELDS = ['to', 'cc', 'subject']
@@ -17,21 +18,19 @@ export class EnvelopeFields {
       h('label', null, h('small', null, t(`transcript-header-${name}`)), this.#inputs[index]),
     ),
   )
-  element = h('div', {class: 'composer__head'}, this.#modes, this.#fields)
+  #forwarded = h('div')
+  element = h('div', {class: 'composer__head'}, this.#modes, this.#fields, this.#forwarded)
 
-  /**
-   * @param {import('./state.js').ConversationState} state
-   * @param {(envelope: import('../../../core/drafts.js').Envelope | undefined) => void} onChange
-   * @param {HTMLElement} text The field for the message's text.
-   */
-  constructor(state, onChange, text) {
+  /** @param {import('./state.js').ConversationState} state @param {HTMLElement} text The field for the message's text. */
+  constructor(state, text) {
     this.state = state
-    this.#fields.oninput = () => {
-      const [to, cc, subject] = this.#inputs.map(({value}) => value)
-      onChange({mode: state.mode, to, cc, subject})
-    }
+    this.#inputs.forEach((input, index) => {
+      const name = FIELDS[index]
+      input.oninput = () =>
+        state.editEnvelope({[name]: input.value, ...(name !== 'subject' && {hasTypedRecipients: true})})
+    })
     this.select = (/** @type {string} */ mode) => {
-      onChange(state.proposedEnvelope(mode))
+      state.selectMode(mode)
       this.render()
       ;(mode === 'forward' ? this.#inputs[0] : text).focus()
     }
@@ -42,6 +41,7 @@ export class EnvelopeFields {
     const modes = status.has_envelope ? ['reply', 'reply-all', 'forward', 'note'] : ['reply', 'note']
     const options = modes.map(value => ({value, label: t(`conversation-mode-${value}`)}))
     patch(this.#modes, segmented(t('conversation-kind'), options, mode, this.select))
+    patch(this.#forwarded, mode === 'forward' && forwardList(this.state))
     this.#fields.hidden = !envelope || mode === 'note'
     this.#inputs.forEach((input, index) => {
       const value = envelope?.[FIELDS[index]] ?? ''

@@ -1,6 +1,7 @@
 /** Sends an agent's replies in order. Each keeps its id across retries, reloads and tabs, so it is stored once. */
 import {Refusal} from '../../../../link.js'
 import {describeFailure} from '../errors.js'
+import {envelopeAfterSending} from './modes.js'
 
 /** @typedef {import('../../../core/drafts.js').Reply} Reply */
 
@@ -36,9 +37,9 @@ export class Outbox {
 
   /** Moves the draft into the outbox. @param {Pick<Reply, 'token' | 'read' | 'at' | 'envelope'>} fields */
   submit(fields) {
-    const {text, attachments, outbox} = this.draft.read()
+    const {text, attachments, envelope, outbox} = this.draft.read()
     const reply = {...fields, client_id: crypto.randomUUID(), text: text.trim(), attachments}
-    this.draft.write({text: '', envelope: undefined, attachments: [], outbox: [...outbox, reply]})
+    this.draft.write({text: '', envelope: envelopeAfterSending(envelope), attachments: [], outbox: [...outbox, reply]})
   }
 
   /** Removes the replies that have the ids of `messages`. @param {{client_id?: string | null}[]} messages */

@@ -6,9 +6,11 @@ import {Draft} from '../../../core/drafts.js'
 import {delay} from '../interaction.js'
 import {addressOf, isTalking} from '../model.js'
 import {defaultEnvelope, toHeaders} from './envelope.js'
+import {modeOf, withMode} from './modes.js'
 import {isTransient, Outbox} from './outbox.js'
 
 /** @typedef {import('../../../components/transcript.js').Message} Message */
+/** @typedef {import('../../../core/drafts.js').Envelope} Envelope */
 
 const RETRY_MIN_MS = 100
 const RETRY_MAX_MS = 3_000
@@ -54,13 +56,16 @@ export class ConversationState {
     this.outbox = new Outbox(this.draft, (body, envelope) => this.#post(body, envelope), workspace.invalidate)
   }
 
-  /** The draft's envelope. Undefined for a plain reply. */
+  /** The envelope that the reply box shows and sends. Undefined for a plain reply. @returns {Envelope | undefined} */
   get envelope() {
-    return this.draft.read().envelope ?? this.proposedEnvelope('reply')
+    const {mode} = this
+    if (mode !== 'note' && !this.status.has_envelope) return undefined
+    const proposed = defaultEnvelope(mode, this.transcript, addressOf(this.interaction.contact))
+    return {...proposed, ...this.draft.read().envelope}
   }
 
   get mode() {
-    return this.draft.read().envelope?.mode ?? 'reply'
+    return modeOf(this.draft.read())
   }
 
   /** Whether the messages from which an envelope is proposed have loaded. */
@@ -68,13 +73,27 @@ export class ConversationState {
     return this.lastSeq >= this.status.last_customer_seq && !this.#isLoadingEarlier
   }
 
-  /** @param {string} mode */
-  proposedEnvelope(mode) {
-    if (mode !== 'note' && !this.status.has_envelope) return undefined
-    return defaultEnvelope(mode, this.transcript, addressOf(this.interaction.contact))
+  /** Shows the reply box in `mode`, at the agent's request. @param {string} mode */
+  selectMode(mode) {
+    this.edit(withMode(this.draft.read(), mode))
   }
 
-  /** @param {object} body @param {import('../../../core/drafts.js').Envelope} [envelope] */
+  /** Changes the draft. @param {Partial<import('../../../core/drafts.js').DraftContent>} changes */
+  edit(changes) {
+    this.draft.write(changes)
+    // A mail that arrives from now on must not change the recipients, or join a forward.
+    const {text, attachments} = this.draft.read()
+    if (this.hasThread && (text || attachments.length)) this.draft.write({envelope: this.envelope})
+    this.workspace.invalidate()
+  }
+
+  /** @param {Partial<Envelope>} changes */
+  editEnvelope(changes) {
+    const current = this.hasThread ? this.envelope : this.draft.read().envelope
+    this.edit({envelope: {...current, mode: this.mode, ...changes}})
+  }
+
+  /** @param {object} body @param {Envelope} [envelope] */
   #post(body, envelope) {
     if (!envelope) return post(`${this.path}/messages`, body)
     if (envelope.mode === 'note') return post(`${this.path}/note`, body)
