@@ -75,6 +75,14 @@ fn level_5_logs_replay_as_released() {
     check(5);
 }
 
+/// Tests that feature level 6 logs give the same results as in the release of that level. The logs
+/// hold random commands, and scenarios for that level's features and for the behaviour that level 7
+/// changes, such as outbound calls, campaigns, sign-in, phone logins, call controls and erasure.
+#[test]
+fn level_6_logs_replay_as_released() {
+    check(6);
+}
+
 fn check(version: u32) {
     let dir = format!("{}/tests/all/rules_{version}", env!("CARGO_MANIFEST_DIR"));
     let read = |file: &str| std::fs::read(format!("{dir}/{file}")).expect("the entry exists");
