@@ -25,6 +25,9 @@ pub const GRACE_PERIOD: Millis = Millis::days(7);
 /// The grace period of an asset that the state has discarded. It still covers the time between a new
 /// upload of the same content and its command.
 pub const DISCARDED_GRACE_PERIOD: Millis = Millis::seconds(180);
+/// The grace period of an asset that was unreferenced when a customer was erased. It lets other
+/// customers' agents finish the replies to which they have attached files.
+pub const ERASURE_GRACE_PERIOD: Millis = Millis::minutes(60);
 const TEMPORARY_SUFFIX: &str = ".tmp";
 
 /// Returns the reference to an asset with this content.
@@ -43,6 +46,14 @@ struct StoredAsset {
     /// When the collector first found the asset unreferenced. A restart resets this, which only
     /// extends the grace period.
     unreferenced_since: Option<LogTime>,
+    /// Whether [`AssetStore::collect_after_erasure`] has found that the content is configuration.
+    is_configuration: bool,
+}
+
+impl StoredAsset {
+    fn new(bytes: u64) -> Self {
+        Self { bytes, unreferenced_since: None, is_configuration: false }
+    }
 }
 
 /// A node's assets. Methods that return a [`StorageError`] block on I/O.
@@ -68,7 +79,7 @@ impl AssetStore {
             let path = format!("{ASSET_DIR}/{name}");
             let found = match AssetId::from_hex(&name) {
                 Some(id) => disk.open(&path).and_then(|file| file.length()).map(|bytes| {
-                    catalogue.insert(id, StoredAsset { bytes, unreferenced_since: None });
+                    catalogue.insert(id, StoredAsset::new(bytes));
                 }),
                 None if name.ends_with(TEMPORARY_SUFFIX) => disk.remove(&path),
                 None => Ok(()),
@@ -124,8 +135,7 @@ impl AssetStore {
             self.disk.sync_dir(ASSET_DIR)?;
             // The directory itself may be new.
             self.disk.sync_dir("")?;
-            let stored = StoredAsset { bytes: asset.bytes, unreferenced_since: None };
-            self.catalogue().insert(asset.id, stored);
+            self.catalogue().insert(asset.id, StoredAsset::new(asset.bytes));
             io::Result::Ok(asset)
         };
         store().map_err(|error| {
@@ -204,6 +214,38 @@ impl AssetStore {
         Ok(count)
     }
 
+    /// Deletes the assets that [`collect`](Self::collect) has found unreferenced since `erased_at` or
+    /// earlier, and for [`ERASURE_GRACE_PERIOD`]. Nothing links such an asset to its customers, so only
+    /// content that `is_configuration` remains. Returns the number deleted.
+    ///
+    /// # Errors
+    ///
+    /// Fails if a file cannot be read or removed.
+    pub fn collect_after_erasure(
+        &self,
+        erased_at: LogTime,
+        now: LogTime,
+        is_configuration: impl Fn(&[u8]) -> bool,
+    ) -> Result<usize, StorageError> {
+        let is_due = |since: LogTime| since <= erased_at && now >= since.plus(ERASURE_GRACE_PERIOD);
+        let is_expired = |stored: &StoredAsset| {
+            !stored.is_configuration && stored.unreferenced_since.is_some_and(is_due)
+        };
+        let expired: Vec<_> = (self.catalogue().iter())
+            .filter(|(_, stored)| is_expired(stored))
+            .map(|(id, stored)| Asset { id: *id, bytes: stored.bytes })
+            .collect();
+        let mut count = 0;
+        for asset in expired {
+            if !self.read(asset)?.is_some_and(|content| is_configuration(&content)) {
+                count += usize::from(self.remove_if(asset.id, is_expired)?);
+            } else if let Some(stored) = self.catalogue().get_mut(&asset.id) {
+                stored.is_configuration = true;
+            }
+        }
+        Ok(count)
+    }
+
     fn remove_if(
         &self,
         id: AssetId,
@@ -276,6 +318,22 @@ mod tests {
         let collect = |ms| store.collect(&[reused].into(), &ids, LogTime(ms)).unwrap();
         assert_eq!((collect(0), collect(DISCARDED_GRACE_PERIOD.0)), (0, 1));
         assert_eq!(store.missing(&all.into()), [discarded]);
+    }
+
+    #[test]
+    fn erasure_deletes_unreferenced_customer_files_within_an_hour() {
+        let dir = tempfile::tempdir().unwrap();
+        let store = open(dir.path());
+        let [used, sent, prompt] = [b"a", b"b", b"p"].map(|it| store.insert(it).unwrap());
+        let collect = |minutes| {
+            let now = LogTime(Millis::minutes(minutes).0);
+            store.collect(&[used].into(), &[].into(), now).unwrap();
+            store.collect_after_erasure(LogTime(0), now, |content| content == b"p").unwrap()
+        };
+        assert_eq!(collect(0), 0);
+        let later = store.insert(b"l").unwrap();
+        assert_eq!([59, 60, 600].map(collect), [0, 1, 0]);
+        assert_eq!(store.missing(&[used, sent, prompt, later].into()), [sent]);
     }
 
     #[test]

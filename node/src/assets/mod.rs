@@ -5,6 +5,7 @@
 //!                             └─ a majority of sites has it ─▶ the command may enter the log
 //! every node: state names an asset that is missing here ─▶ fetch it from any peer
 //!             state has not named an asset for 7 days   ─▶ delete it (customer data: after 3 min)
+//!             a customer was erased meanwhile           ─▶ after 1 h, unless it is configuration
 //! ```
 //!
 //! The content never passes through the Raft log. An island reads its host's store.

@@ -4,9 +4,10 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use acd::asset::Asset;
-use acd::time::Millis;
+use acd::features::prompts::wav;
+use acd::time::{LogTime, Millis};
 use openraft_rt::{AsyncRuntime, Instant as _};
-use storage::assets::DISCARDED_GRACE_PERIOD;
+use storage::assets::{AssetStore, DISCARDED_GRACE_PERIOD};
 
 use super::Assets;
 use crate::replica::ReplicaState;
@@ -22,6 +23,18 @@ const WARNING_INTERVAL: Duration = Duration::from_secs(60);
 // ends it, which must leave a minute for rewriting lists and for the lag of log time.
 const _: () = assert!(DISCARDED_GRACE_PERIOD.0 + 2 * COLLECTION_INTERVAL.0 <= Millis::minutes(4).0);
 
+/// The latest erasure that the collector has seen. After a restart, any erasure counts as new.
+#[derive(Clone, Copy, Default)]
+struct SeenErasure {
+    index: u64,
+    seen_at: Option<LogTime>,
+}
+
+/// Returns whether `content` is a prompt or a part of a do-not-call list, whose deletion can be undone.
+fn is_configuration(content: &[u8]) -> bool {
+    wav::is_valid(content) || dialler::do_not_call::is_part(content)
+}
+
 impl<RT: AsyncRuntime> Assets<RT> {
     /// Keeps the store in line with the state. Never returns.
     ///
@@ -29,10 +42,11 @@ impl<RT: AsyncRuntime> Assets<RT> {
     /// newer reference.
     pub(crate) async fn run_upkeep(self, state: ReplicaState, is_current: impl Fn() -> bool) {
         let collection = async {
+            let mut erasure = SeenErasure::default();
             loop {
                 RT::sleep(Duration::from_millis(COLLECTION_INTERVAL.0)).await;
-                if self.store().usage().0 > 0 && is_current() {
-                    self.collect_garbage(&state).await;
+                if is_current() {
+                    self.collect_garbage(&state, &mut erasure).await;
                 }
             }
         };
@@ -40,17 +54,30 @@ impl<RT: AsyncRuntime> Assets<RT> {
         futures::future::join(collection, self.run_backfill(&state)).await;
     }
 
-    async fn collect_garbage(&self, state: &ReplicaState) {
+    async fn collect_garbage(&self, state: &ReplicaState, erasure: &mut SeenErasure) {
         let (referenced, discarded, now) = {
             let view = state.view();
             let centre = view.centre();
+            let index = centre.erasures().latest_index();
+            if index != erasure.index {
+                *erasure = SeenErasure { index, seen_at: Some(centre.now()) };
+            }
+            if self.store().usage().0 == 0 {
+                return;
+            }
             let discarded = centre
                 .discarded_voicemails()
                 .chain(centre.discarded_lists())
                 .chain(centre.discarded_screenshots());
             (centre.assets(), discarded.map(|it| it.id).collect::<BTreeSet<_>>(), centre.now())
         };
-        match self.with_store(move |store| store.collect(&referenced, &discarded, now)).await {
+        let erased_at = erasure.seen_at;
+        let collect = move |store: &AssetStore| {
+            let expired = store.collect(&referenced, &discarded, now)?;
+            let erased = erased_at.map(|at| store.collect_after_erasure(at, now, is_configuration));
+            Ok(expired + erased.transpose()?.unwrap_or(0))
+        };
+        match self.with_store(collect).await {
             Ok(0) => {}
             Ok(count) => tracing::info!(count, "deleted unreferenced assets"),
             Err(status) => tracing::warn!(why = status.message(), "asset deletion failed"),

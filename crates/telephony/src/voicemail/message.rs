@@ -1,5 +1,7 @@
 //! A recorded message, and the name of its file on Asterisk.
 
+use std::time::{Duration, SystemTime, UNIX_EPOCH};
+
 use acd::text::Attributes;
 use bytes::Bytes;
 use upstream::contact::{CALLBACK_ATTRIBUTE, decode_attributes};
@@ -20,6 +22,8 @@ pub struct RecordedMessage {
     pub(super) contact: String,
     pub(super) queue: String,
     pub(super) attributes: Bytes,
+    /// The time of the call, for a message that an earlier connector left behind.
+    pub(super) call_started: Option<SystemTime>,
 }
 
 impl RecordedMessage {
@@ -31,7 +35,7 @@ impl RecordedMessage {
         decoded.retain(|_, value| value.len() <= NUMBER_BYTES_MAX && value.chars().all(is_safe));
         let [from, callback] = NUMBERS.map(|name| decoded.remove(name).unwrap_or_default());
         let name = format!("{DIRECTORY}/{contact}@{queue}@{from}@{callback}");
-        Self { name, contact, queue: queue.to_owned(), attributes }
+        Self { name, contact, queue: queue.to_owned(), attributes, call_started: None }
     }
 
     /// Recovers a message from a recording's name. Returns `None` for any other recording.
@@ -47,8 +51,18 @@ impl RecordedMessage {
             contact: contact.to_owned(),
             queue: queue.to_owned(),
             attributes: Bytes::copy_from_slice(attributes.as_bytes()),
+            call_started: call_start(contact),
         })
     }
+}
+
+/// Returns the time in a contact id that Asterisk has generated: `[SYSTEM-]SECONDS.N`, with a suffix.
+fn call_start(contact: &str) -> Option<SystemTime> {
+    let seconds = contact
+        .rsplit(['-', '.'])
+        .filter(|part| part.len() == 10)
+        .find_map(|it| it.parse().ok())?;
+    Some(UNIX_EPOCH + Duration::from_secs(seconds))
 }
 
 #[cfg(test)]
@@ -67,6 +81,13 @@ mod tests {
         for other in ["2027-01-04/pbx1-17.4-1@support", "quorumcall-voicemail/a@b", ""] {
             assert_eq!(RecordedMessage::from_name(other), None);
         }
+    }
+
+    #[test]
+    fn recovered_message_is_dated_by_its_call() {
+        let name = message("pbx-1-1798296540.10.vm2", "+380441234567").name;
+        let started = RecordedMessage::from_name(&name).unwrap().call_started;
+        assert_eq!(started, Some(UNIX_EPOCH + Duration::from_secs(1_798_296_540)));
     }
 
     #[test]

@@ -8,7 +8,7 @@ mod message;
 use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
-use std::time::Duration;
+use std::time::{Duration, SystemTime};
 
 use acd::features::prompts::wav;
 use acd::features::voicemail::limits::{DURATION_MAX, DURATION_MIN};
@@ -99,6 +99,8 @@ struct Courier {
 struct PendingMessage {
     message: RecordedMessage,
     due: Instant,
+    /// When the message was left, which the cluster compares with its customer's erasure.
+    recorded: SystemTime,
     /// Whether only the file's deletion remains. The cluster forgets closed contacts, so it would
     /// not recognise a late retry.
     is_committed: bool,
@@ -114,7 +116,9 @@ impl Courier {
                 biased;
                 message = received.recv() => {
                     let Some(message) = message else { return };
-                    let new = PendingMessage { message, due: Instant::now(), is_committed: false };
+                    let recorded = message.call_started.unwrap_or_else(SystemTime::now);
+                    let new =
+                        PendingMessage { message, due: Instant::now(), recorded, is_committed: false };
                     pending.insert(new.message.name.clone(), new);
                 }
                 () = sleep_until(due.unwrap_or_else(Instant::now)), if due.is_some() => {
@@ -146,7 +150,7 @@ impl Courier {
 
     /// Enqueues a message and deletes its file. Returns `false` if the caller is still speaking.
     async fn deliver(&self, pending: &mut PendingMessage) -> Result<bool, BoxError> {
-        let RecordedMessage { name, contact, queue, attributes } = pending.message.clone();
+        let RecordedMessage { name, contact, queue, attributes, .. } = pending.message.clone();
         let files = RecordingFiles(&self.login);
         if files.is_live(&name).await? {
             return Ok(false);
@@ -155,7 +159,10 @@ impl Courier {
             && let Some(wav) = files.fetch(&name, DURATION_MAX).await?
             && wav::duration(wav.len() as u64) >= DURATION_MIN
         {
-            let request = DeliverVoicemailRequest { contact, queue, attributes, wav: wav.into() };
+            // If the clock has gone back, the message counts as new.
+            let age_ms = pending.recorded.elapsed().unwrap_or_default().as_millis() as u64;
+            let request =
+                DeliverVoicemailRequest { contact, queue, attributes, wav: wav.into(), age_ms };
             let client = self.client.borrow().clone();
             client.deliver_voicemail(&request).await?;
             pending.is_committed = true;

@@ -45,6 +45,7 @@ fn deliver_longest_voicemail(centre: &WebFixture) {
         queue: "desk".into(),
         attributes: attributes.expect("short").as_bytes().to_vec().into(),
         wav: wav::encode(&vec![0; 180 * wav::SAMPLE_RATE as usize]).into(),
+        age_ms: 0,
     };
     Runtime::new().expect("threads").block_on(async {
         let client = Client::new(&identity, &[], TEST_TIMEOUT).expect("a node");

@@ -2,6 +2,7 @@
 
 use acd::Centre;
 use acd::asset::Asset;
+use acd::channel::Channel;
 use acd::command::Submission;
 use acd::contact::Engagement;
 use acd::features::prompts::wav;
@@ -9,9 +10,12 @@ use acd::features::voicemail::VoicemailCommand;
 use acd::features::voicemail::limits::{DURATION_MAX, DURATION_MIN};
 use acd::ids::{ContactId, PrincipalId, QueueId};
 use acd::level;
+use acd::record::customers;
 use acd::rejection::Rejection;
+use acd::reply::Reply;
 use acd::roles::Role::{Agent, Ingress, Listener};
 use acd::text::Attributes;
+use acd::time::LogTime;
 use i18n::error_text;
 use openraft_rt::AsyncRuntime;
 use proto::api::v1 as api;
@@ -34,7 +38,7 @@ use crate::errors;
 use crate::node::Node;
 use crate::rpc::Routes;
 use crate::streams::SessionSection;
-use crate::submit::answer_to_wire;
+use crate::submit::{Answer, answer_to_wire};
 
 /// Maximum size of a request: the longest voicemail and its attributes.
 const REQUEST_BYTES_MAX: usize = 3 << 20;
@@ -78,6 +82,15 @@ fn checked_command(
     Ok(VoicemailCommand::Deliver { contact, queue, attributes, audio })
 }
 
+/// Returns whether the message's customer was erased after it was recorded.
+fn predates_erasure(centre: &Centre, request: &api::DeliverVoicemailRequest) -> bool {
+    let recorded = LogTime(centre.now().0.saturating_sub(request.age_ms));
+    // `checked_command` rejects invalid attributes.
+    Attributes::new(&request.attributes).is_ok_and(|attributes| {
+        centre.erasure_time(&customers(Channel::Message, &attributes)) > Some(recorded)
+    })
+}
+
 /// Returns the audio of contact `id`, if `principal` is its agent or a listener with it in scope.
 fn audio_for(centre: &Centre, principal: &PrincipalId, id: &ContactId) -> Option<Asset> {
     let contact = centre.contact(id)?;
@@ -104,6 +117,12 @@ impl<RT: AsyncRuntime> Voicemails for VoicemailService<RT> {
         let command = match self.node.catch_up().await {
             Ok(view) if view.centre().island().is_some() => {
                 return Ok(retry_later_response("voicemails cannot be delivered in island mode"));
+            }
+            Ok(view) if predates_erasure(view.centre(), &request) => {
+                // The connector deletes its file after any success.
+                let index = view.applied().map_or(0, |id| id.index);
+                let answer = Answer::Committed { index, reply: Reply::Done };
+                return Ok(Response::new(answer_to_wire(answer)));
             }
             Ok(view) => checked_command(view.centre(), &request, audio),
             Err(error) => return Ok(retry_later_response(&error.to_string())),
