@@ -42,6 +42,7 @@
 //! | directory | purpose |
 //! |---|---|
 //! | `compat` | deprecated names of released items |
+//! | [`customer_export`] | all data of one customer, for a subject access request |
 //! | `streams` | ingress and agent streams |
 //! | [`islands`] | island mode for partitioned sites |
 //! | `certificates` | keys, certificate issuance and renewal, join tokens |
@@ -49,7 +50,7 @@
 //! | `connection` | [`Client`], identities, mutual TLS, [`ssh_login`], retries and failover |
 //! | `secrets` | API keys, session secrets, invitations |
 //! | `sections` | the features' parts of an agent's session: [`Sections`] |
-//! | `json` | [`live`], [`counters`], [`period`], [`quality`], [`responses`], [`scores`], [`surveys`], [`record`], [`incident`], [`ivr`], [`rebalancing`], [`resilience`], [`labels`] |
+//! | `json` | [`live`], [`counters`], [`period`], [`quality`], [`responses`], [`scores`], [`surveys`], [`record`], [`message`], [`transcript`], [`incident`], [`ivr`], [`rebalancing`], [`resilience`], [`labels`] |
 
 #![warn(missing_docs)]
 
@@ -57,6 +58,7 @@ mod calls;
 mod certificates;
 mod compat;
 mod connection;
+pub mod customer_export;
 pub mod islands;
 mod json;
 mod secrets;
@@ -85,8 +87,8 @@ pub use connection::tls::{CertificateExpired, certificate_expiry_ms};
 pub use connection::translation::{set_error_translator, with_error_translator};
 pub use connection::{ACT_BYTES, Client, answer_bytes_max, new_request, reads};
 pub use json::{
-    counters, incident, ivr, labels, live, period, quality, rebalancing, record, resilience,
-    responses, scores, surveys,
+    counters, incident, ivr, labels, live, message, period, quality, rebalancing, record,
+    resilience, responses, scores, surveys, transcript,
 };
 pub use proto::ATTACHMENT_BYTES_MAX;
 pub use secrets::api_key::ApiKey;

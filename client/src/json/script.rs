@@ -24,14 +24,19 @@ pub struct ScriptResult {
 impl ScriptResult {
     /// Returns the answers in `record`, or `None` if no script was started.
     pub fn of(record: &stored::ContactRecord) -> Option<Self> {
-        let progress = record.script.as_ref()?;
+        record.script.as_ref().map(Self::from)
+    }
+}
+
+impl From<&stored::ScriptProgress> for ScriptResult {
+    fn from(progress: &stored::ScriptProgress) -> Self {
         let answers = progress.answers.iter().filter(|answer| !answer.value.is_empty());
-        Some(Self {
+        Self {
             id: progress.script.clone(),
             revision: progress.revision,
             answers: answers.map(|answer| (answer.step.clone(), answer.value.clone())).collect(),
             ending: progress.ending.clone(),
             stopped_at_step: progress.step.clone(),
-        })
+        }
     }
 }

@@ -4,12 +4,14 @@
 
 mod parquet;
 mod parquet_column;
+mod parquet_reader;
 mod reversed;
 mod sheet;
 mod spool;
 mod xlsx;
 
 pub use self::parquet::ParquetWriter;
+pub use self::parquet_reader::ParquetReader;
 pub use self::reversed::{ReversedRows, SparseRow};
 pub use self::sheet::{
     Cell, ColumnType, CsvStyle, CsvWriter, Heading, RowWriter, Separator, Sheet, SheetFormat,

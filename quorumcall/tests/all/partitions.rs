@@ -46,16 +46,28 @@ fn partitions_follow_amendments_and_erasures_and_outlive_retention() {
     days.advance_to("2026-12-03T12:00Z");
     assert_eq!(written(export(3)), json!([[], 0]));
     days.erase(REGULAR, "2026-12-03T12:05Z");
+    fs::write(file("2026-12-01"), "not Parquet").expect("a file");
     let unerased = export(2);
     assert_fails(&unerased, "E-EXPORT-ERASURE");
     let summary = json(text(&unerased.stdout));
     assert_eq!((&summary["written"], &summary["contacts"]), (&json!(["2026-12-02"]), &json!(0)));
     assert_eq!(summary["unerased"], json!(["2026-12-01"]));
     assert_fails(&days.export("analytics", 2, &["--confirm-erasures", "1"]), "E-EXPORT-ERASURE");
+
+    // A readable archive loses the erased customer's contact, and keeps the other.
+    let manifest = fs::read(days.path("contacts/_manifest.json")).expect("a manifest");
     let index = summary["erasure_index"].to_string();
     expect_success(days.export("analytics", 2, &["--confirm-erasures", &index]));
+    fs::write(file("2026-12-01"), &expired).expect("a file");
+    let rerun = || {
+        fs::write(days.path("contacts/_manifest.json"), &manifest).expect("a manifest");
+        json(&expect_success(export(2)))["erased"].clone()
+    };
+    assert_eq!(rerun(), 1);
+    let rewritten = fs::read(file("2026-12-01")).expect("a file");
+    assert_eq!(rerun(), 0);
     assert_eq!(written(export(2)), json!([[], 0]));
-    assert_eq!(fs::read(file("2026-12-01")).expect("a file"), expired);
+    assert_eq!(fs::read(file("2026-12-01")).expect("a file"), rewritten);
 
     let running = fs::File::open(days.path("contacts")).expect("a directory");
     running.lock().expect("no other lock");

@@ -10,6 +10,7 @@ pub(crate) mod file;
 pub(crate) mod format;
 mod freshness;
 mod human;
+mod row_limit;
 mod table;
 mod writeback;
 mod zone;
@@ -30,6 +31,7 @@ pub(crate) use self::human::{clock, decimal_mark, format_future, format_past, pl
 pub use self::human::{
     decimal, duration, estimate, mean_duration, percent, round_for_display, time,
 };
+pub(crate) use self::row_limit::{PRINTED_ROWS_MAX, RowLimit};
 pub(crate) use self::table::{Column, Table, is_machine_readable, left, right, whole};
 pub use self::table::{PropertyList, set_machine_readable};
 pub(crate) use self::writeback::SyncingWriter;

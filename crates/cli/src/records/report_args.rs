@@ -43,6 +43,9 @@ pub struct FileArgs {
     /// Start the CSV file with a byte-order mark, so that Excel detects UTF-8.
     #[arg(long, requires = "file")]
     pub byte_order_mark: bool,
+    /// Export even if some data is missing.
+    #[arg(long, requires = "file")]
+    pub allow_incomplete: bool,
 }
 
 fn parse_file(text: &str) -> Result<PathBuf, String> {
@@ -87,7 +90,10 @@ impl FileArgs {
             decimal_comma: self.decimal_comma,
             byte_order_mark: self.byte_order_mark,
         };
-        self.file.as_deref().map(|path| ReportFile::create(path, style)).transpose()
+        self.file
+            .as_deref()
+            .map(|path| ReportFile::create(path, style, self.allow_incomplete))
+            .transpose()
     }
 }
 

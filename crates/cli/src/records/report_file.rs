@@ -20,12 +20,17 @@ pub(crate) struct ReportFile<'a> {
     path: &'a Path,
     format: SheetFormat,
     style: CsvStyle,
+    allows_incomplete: bool,
     /// `None` for CSV on standard output.
     output: Option<Output>,
 }
 
 impl<'a> ReportFile<'a> {
-    pub(super) fn create(path: &'a Path, style: CsvStyle) -> Result<Self, Failure> {
+    pub(super) fn create(
+        path: &'a Path,
+        style: CsvStyle,
+        allows_incomplete: bool,
+    ) -> Result<Self, Failure> {
         let format = SheetFormat::of(path).unwrap_or(SheetFormat::Csv);
         let is_printed = format == SheetFormat::Csv && files::is_stdout(path);
         // The file contains customer numbers, so others get no access. Group access is left to the
@@ -35,6 +40,7 @@ impl<'a> ReportFile<'a> {
             path,
             format,
             style,
+            allows_incomplete,
             output: output.map_err(|error| write_failed(path, &error))?,
         })
     }
@@ -66,7 +72,8 @@ impl<'a> ReportFile<'a> {
     }
 
     /// Writes the `row_count` rows of `source` with the columns and metadata of `sheet`, and
-    /// publishes the file. Returns the summary to print.
+    /// publishes the file. Returns the summary to print. Writes nothing if the sheet is incomplete,
+    /// unless the user has allowed that.
     pub(crate) fn write(
         mut self,
         sheet: &Sheet,
@@ -74,6 +81,14 @@ impl<'a> ReportFile<'a> {
         stdout: &mut dyn Write,
         source: &mut RowSource<'_>,
     ) -> Result<String, Failure> {
+        if sheet.incomplete && !self.allows_incomplete {
+            return Err(Failure::new(
+                ErrorCode::ExportIncomplete,
+                tr!("export-not-written"),
+                tr!("export-gap-records"),
+                tr!("export-incomplete-remedy"),
+            ));
+        }
         self.check_capacity(row_count)?;
         let (path, is_stdout, temporary_dir) = (self.path, self.is_stdout(), self.temporary_dir());
         let failed = |error: io::Error| write_failed(path, &error);

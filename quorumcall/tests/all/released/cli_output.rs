@@ -11,6 +11,10 @@ use super::read_fixture;
 use crate::sites::text;
 use crate::world::json;
 
+/// The warning of releases whose `customer export` lacked campaign rows.
+const LISTS_NOT_SEARCHED: &str = "warning: campaigns' lists were not searched; use `quorumcall \
+                                  campaign export`. An erasure does cover them\n";
+
 /// Fails the test if any incompatible differences were `found`.
 #[track_caller]
 pub fn assert_compatible(found: &[String]) {
@@ -35,7 +39,8 @@ pub fn compare_lines(cluster: &ReleasedCluster, level: u32, lines: &str) -> Vec<
         let Output { status, stdout, stderr } = cluster.run_line(&invocation);
         let recorded = |kind: &str| cluster.recorded(&format!("{number}.{kind}"));
         let code = recorded("code").trim().parse().ok();
-        if (status.code(), error_code(text(&stderr))) != (code, error_code(&recorded("err"))) {
+        let old_stderr = recorded("err").replace(LISTS_NOT_SEARCHED, "");
+        if (status.code(), error_code(text(&stderr))) != (code, error_code(&old_stderr)) {
             found.push(format!("{line}: {code:?} is now {status}: {}", text(&stderr)));
         } else if let Ok(old) = serde_json::from_str(&recorded("out")) {
             found.extend(compare_json(level, line, old, json(text(&stdout))));

@@ -100,6 +100,13 @@ fn answers_survive_reload_transfer_and_site_loss() {
     anna.wait_for_all(&["On which day will you pay 120.50?"]);
     assert_accessible(&anna);
     anna.screenshot("script-workspace");
+    let subject = crate::world::json(&centre.world.must_run(&[
+        "customer",
+        "export",
+        CUSTOMER,
+        "--linearizable",
+    ]));
+    assert_eq!(subject["live"][0]["script"]["answers"]["pays"], "yes", "{subject}");
     anna.press_shortcut("Alt+T");
     anna.fill("searchbox", "Queue, colleague or number", "compl");
     anna.click("button", "Complaints");

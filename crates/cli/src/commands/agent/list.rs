@@ -11,8 +11,14 @@ use crate::connection::ClusterConnection;
 use crate::failure::Failure;
 use crate::options::values::parse_agent;
 use crate::options::{Options, ReadArgs};
-use crate::output::{AgentMetrics, Freshness, Printable, Table, duration, left, percent, right};
+use crate::output::{
+    AgentMetrics, Freshness, Printable, RowLimit, Table, duration, left, percent, right,
+};
 use crate::status::agent::AgentRow;
+
+/// The number of rows that a terminal shows by default.
+const SCREEN_ROWS: u32 = 100;
+const PAGE_ROWS_MAX: u32 = 1_000;
 
 /// Arguments of `quorumcall agent list`.
 #[derive(Debug, Args)]
@@ -26,9 +32,9 @@ pub struct AgentListArgs {
     /// Start after this id, as printed by the previous page.
     #[arg(long, value_name = "AGENT", value_parser = parse_agent)]
     pub after: Option<AgentId>,
-    /// Maximum number of rows per page: 1 to 1,000.
-    #[arg(long, value_name = "N", default_value_t = 100, value_parser = clap::value_parser!(u32).range(1..=1_000))]
-    pub limit: u32,
+    /// Maximum number of rows: 1 to 1,000 [default: 100 on a terminal, otherwise all].
+    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=1_000))]
+    pub limit: Option<u32>,
     /// Read options.
     #[command(flatten)]
     pub read: ReadArgs,
@@ -46,20 +52,28 @@ pub(super) struct AgentList {
 
 impl AgentList {
     pub(super) fn read(options: &Options, args: &AgentListArgs) -> Result<Self, Failure> {
-        let request = api::ListAgentsRequest {
+        let limit = RowLimit::new(args.limit, SCREEN_ROWS, options.output);
+        let mut request = api::ListAgentsRequest {
             linearizable: args.read.linearizable,
             text: args.text.clone(),
             after: args.after.as_ref().map(|id| id.as_str().to_owned()).unwrap_or_default(),
-            page_size: args.limit,
+            page_size: limit.page_size(PAGE_ROWS_MAX),
             ..args.filter.request()
         };
-        let answer = ClusterConnection::open(options)?.read(request)?;
-        let freshness = Freshness::of(answer.freshness)?;
-        let agents = answer.agents.into_iter().map(AgentRow::of).collect::<Result<Vec<_>, _>>()?;
-        // A partial page is the last.
-        let is_full = agents.len() >= args.limit as usize;
-        let next = agents.last().filter(|_| is_full).map(|agent| agent.id.clone());
-        Ok(Self { freshness, agents, total: answer.total, next })
+        let (connection, mut agents) = (ClusterConnection::open(options)?, Vec::new());
+        loop {
+            let page = connection.read(request.clone())?;
+            let freshness = Freshness::of(page.freshness)?;
+            // A partial page is the last.
+            let is_full = page.agents.len() >= request.page_size as usize;
+            for agent in page.agents {
+                agents.push(AgentRow::of(agent)?);
+            }
+            match agents.last().filter(|_| is_full).map(|agent| agent.id.clone()) {
+                Some(after) if limit == RowLimit::All => request.after = after,
+                next => return Ok(Self { freshness, agents, total: page.total, next }),
+            }
+        }
     }
 }
 

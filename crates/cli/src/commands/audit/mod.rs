@@ -22,8 +22,11 @@ use crate::connection::ClusterConnection;
 use crate::failure::{CommandOutput, Failure};
 use crate::noun::{Effect, Noun};
 use crate::options::{Options, ReadArgs};
-use crate::output::print;
+use crate::output::{RowLimit, print};
 use crate::terminal::Terminal;
+
+/// The number of rows that a terminal shows by default.
+const SCREEN_ROWS: u32 = 1_000;
 
 /// Audit log subcommands.
 #[derive(Debug, Subcommand)]
@@ -50,9 +53,9 @@ pub struct AuditListArgs {
     /// Only entries with this request id or id prefix.
     #[arg(long, value_name = "ID", value_parser = parse_request)]
     pub request: Option<String>,
-    /// Maximum number of entries to show, keeping the most recent.
-    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=100_000), default_value = "1000")]
-    pub last: u32,
+    /// Maximum number of rows, keeping the most recent [default: 1000 on a terminal, otherwise all].
+    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=100_000))]
+    pub last: Option<u32>,
     /// Read options.
     #[command(flatten)]
     pub read: ReadArgs,
@@ -113,13 +116,15 @@ impl Noun for AuditVerb {
             Some(id) => entry.request.as_ref().is_some_and(|request| request.starts_with(id)),
             None => shows_incidents || !entry.is_incident_record(),
         };
+        let limit = RowLimit::new(*last, SCREEN_ROWS, options.output);
         let audit_log = AuditListing::read(
             &conversation,
             (from_ms, principal),
             matches_request,
-            *last as usize,
+            limit.rows(),
             *read,
         )?;
+        limit.check(audit_log.acts.len() == limit.rows())?;
         print(&audit_log, options.output).map(CommandOutput::from)
     }
 }

@@ -4,6 +4,7 @@ use acd::ids::{QueueId, SiteId};
 use clap::{Args, ValueEnum};
 use i18n::{localise_static, tr};
 use proto::api::v1 as api;
+use proto::api::v1::list_contacts_request::Position;
 use serde::Serialize;
 
 use super::ContactRow;
@@ -11,7 +12,11 @@ use crate::connection::ClusterConnection;
 use crate::failure::Failure;
 use crate::options::values::{parse_queue, parse_site};
 use crate::options::{Options, ReadArgs};
-use crate::output::{Freshness, Printable, Table, duration, left, print, right};
+use crate::output::{Freshness, Printable, RowLimit, Table, duration, left, print, right};
+
+/// The number of rows that a terminal shows by default.
+const SCREEN_ROWS: u32 = 100;
+const PAGE_ROWS_MAX: u32 = 1_000;
 
 /// Arguments of `quorumcall contact list`.
 #[derive(Debug, Args)]
@@ -31,9 +36,9 @@ pub struct ContactListArgs {
     /// Number of matching contacts to skip.
     #[arg(long, value_name = "N", default_value_t = 0)]
     pub skip: u64,
-    /// Maximum number of rows per page: 1 to 1,000.
-    #[arg(long, value_name = "N", default_value_t = 100, value_parser = clap::value_parser!(u32).range(1..=1_000))]
-    pub limit: u32,
+    /// Maximum number of rows: 1 to 1,000 [default: 100 on a terminal, otherwise all].
+    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=1_000))]
+    pub limit: Option<u32>,
     /// Read options.
     #[command(flatten)]
     pub read: ReadArgs,
@@ -77,22 +82,35 @@ impl StageArg {
 }
 
 pub(super) fn run(options: &Options, args: &ContactListArgs) -> Result<String, Failure> {
-    let request = api::ListContactsRequest {
+    let limit = RowLimit::new(args.limit, SCREEN_ROWS, options.output);
+    let mut request = api::ListContactsRequest {
         linearizable: args.read.linearizable,
         queue: args.queue.as_ref().map(|id| id.as_str().to_owned()),
         site: args.site.as_ref().map(|id| id.as_str().to_owned()),
         stage: args.stage.map(|stage| stage.keyword().to_owned()),
         text: args.text.clone(),
         skip: args.skip,
-        page_size: args.limit,
+        page_size: limit.page_size(PAGE_ROWS_MAX),
         ..Default::default()
     };
-    let answer = ClusterConnection::open(options)?.read(request)?;
+    let connection = ClusterConnection::open(options)?;
+    let mut answer = connection.read(request.clone())?;
+    while limit == RowLimit::All
+        && answer.more == Some(true)
+        && let Some(last) = answer.contacts.last()
+    {
+        request.after = Some(Position { effective_ms: last.effective_ms, seq: last.seq });
+        let page = connection.read(request.clone())?;
+        answer.more = page.more.map(|more| more && !page.contacts.is_empty());
+        answer.contacts.extend(page.contacts);
+    }
     let freshness = Freshness::of(answer.freshness)?;
     let rows = answer.contacts.into_iter();
     let contacts: Vec<_> = rows.map(|row| ContactRow::of(row, freshness.now_ms)).collect();
     let shown = args.skip.saturating_add(contacts.len() as u64);
-    let next_skip = (shown < answer.total && !contacts.is_empty()).then_some(shown);
+    let has_more = answer.more.unwrap_or(shown < answer.total) && !contacts.is_empty();
+    limit.check(has_more)?;
+    let next_skip = has_more.then_some(shown);
     print(&ContactList { freshness, contacts, total: answer.total, next_skip }, options.output)
 }
 

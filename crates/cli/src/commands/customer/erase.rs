@@ -12,7 +12,6 @@ use proto::stored::v1::Channel;
 use serde::Serialize;
 
 use super::erased::export_erasure_list;
-use super::quality::find_recordings;
 use crate::change::consent::{Confirmation, Consent};
 use crate::change::flow::{ChangeFlow, Proposal, SentCommand};
 use crate::change::outcome::Outcome;
@@ -215,6 +214,18 @@ pub(super) fn run(
         Some(path) => keep_stdout_for_data(path, answer, terminal),
         None => answer,
     })
+}
+
+/// Finds a customer's parts in the recording store, independently of the contact records.
+fn find_recordings(
+    connection: &ClusterConnection,
+    customer: &str,
+) -> Result<api::FindRecordingsResponse, Failure> {
+    match connection.read(api::FindRecordingsRequest { customer: customer.to_owned() }) {
+        // The only rejection is `needs-upgrade`: no part has been attributed yet.
+        Err(Failure { code: ErrorCode::Refused, .. }) => Ok(api::FindRecordingsResponse::default()),
+        found => found,
+    }
 }
 
 /// Warns about the calls whose records a restore has lost. Only the recording store links their PBX

@@ -3,7 +3,6 @@
 mod erase;
 mod erased;
 mod export;
-mod quality;
 mod unlink;
 
 use std::io::Write;
@@ -21,7 +20,7 @@ use serde::Serialize;
 use self::erase::CustomerEraseArgs;
 use self::erased::CustomerErasedArgs;
 pub(crate) use self::erased::export_erasure_list;
-use self::export::CustomerExport;
+use self::export::CustomerExportArgs;
 use self::unlink::CustomerUnlinkArgs;
 use super::report::ContactRecords;
 use crate::change::flow::ChangeFlow;
@@ -31,7 +30,7 @@ use crate::noun::{Effect, Noun};
 use crate::options::values::parse_customer;
 use crate::options::{Options, ReadArgs};
 use crate::output::format::Output;
-use crate::output::{Printable, PropertyList, print, to_json};
+use crate::output::{Printable, PropertyList, RowLimit, print};
 use crate::records::clock::CentreClock;
 use crate::records::record::add_multiline_property;
 use crate::terminal::Terminal;
@@ -39,6 +38,8 @@ use crate::terminal::Terminal;
 /// The valid number of digits in a phone number without its country code, when searching for
 /// similar numbers. A shorter suffix would match too many numbers.
 const DIGITS: RangeInclusive<usize> = 7..=15;
+/// The number of contacts that `customer show` shows on a terminal.
+const SCREEN_CONTACTS: u32 = 10;
 /// The maximum number of contacts searched for phone numbers similar to a customer's.
 const SIMILAR_SEARCH_MAX: usize = 1_000;
 /// How far back to search for phone numbers similar to a customer's.
@@ -65,20 +66,9 @@ pub struct CustomerShowArgs {
     /// Phone number (+380441234567), its last digits, or the customer id assigned by the ingress.
     #[arg(value_name = "CUSTOMER", value_parser = parse_customer)]
     pub customer: String,
-    /// Maximum number of contacts to show, keeping the most recent.
-    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=10_000), default_value = "10")]
-    pub last: u32,
-    /// Read options.
-    #[command(flatten)]
-    pub read: ReadArgs,
-}
-
-/// Arguments of `quorumcall customer export`.
-#[derive(Debug, Args)]
-pub struct CustomerExportArgs {
-    /// Phone number (+380441234567), or the customer id assigned by the ingress.
-    #[arg(value_name = "CUSTOMER", value_parser = parse_customer)]
-    pub customer: String,
+    /// Maximum number of rows, keeping the most recent [default: 10 on a terminal, otherwise all].
+    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=10_000))]
+    pub last: Option<u32>,
     /// Read options.
     #[command(flatten)]
     pub read: ReadArgs,
@@ -119,21 +109,12 @@ impl Noun for CustomerVerb {
                     ContactRecords::read
                 };
                 let clock = CentreClock::of(&conversation, *read)?;
-                let records = list(&conversation, request, *last as usize, clock)?;
-                warn_of_call_lists(&conversation, terminal);
+                let limit = RowLimit::new(*last, SCREEN_CONTACTS, options.output);
+                let records = list(&conversation, request, limit.rows(), clock)?;
+                limit.check(records.more)?;
                 print(&CustomerDetails { records }, options.output)
             }
-            Self::Export(CustomerExportArgs { customer, read }) => {
-                let connection = ClusterConnection::open(options)?;
-                let export = CustomerExport::read(&connection, customer, *read)?;
-                // Warn on the terminal too, since a field in an exported file is easily missed.
-                for warning in export.records.warning().into_iter().chain(export.quality.warnings())
-                {
-                    terminal.say(&warning);
-                }
-                warn_of_call_lists(&connection, terminal);
-                to_json(&export)
-            }
+            Self::Export(args) => export::run(options, args, terminal),
             Self::Erase(args) => return erase::run(options, args, terminal, out),
             Self::Unlink(CustomerUnlinkArgs { contact, consent }) => {
                 let connection = ClusterConnection::open(options)?;
@@ -146,15 +127,6 @@ impl Noun for CustomerVerb {
             Self::Erased(args) => erased::run(options, args),
         };
         text.map(CommandOutput::from)
-    }
-}
-
-/// Warns that a customer may also be in campaigns' lists, which are not indexed by customer.
-fn warn_of_call_lists(connection: &ClusterConnection, terminal: &mut dyn Terminal) {
-    // Nodes of earlier releases reject the request, and have no lists.
-    let response = connection.read(api::ListCampaignsRequest::default());
-    if response.is_ok_and(|response| !response.campaigns.is_empty()) {
-        terminal.say(tr!("campaign-lists-not-searched"));
     }
 }
 
@@ -301,6 +273,8 @@ mod tests {
         );
         let record = |contact: &str, notes: Option<&str>| stored::ContactRecord {
             contact: contact.into(),
+            channel: stored::Channel::Voice.into(),
+            outcome: stored::Outcome::Handled.into(),
             notes: notes.map(str::to_owned),
             ..stored::ContactRecord::default()
         };
@@ -336,6 +310,8 @@ mod tests {
             (&"c-2".into(), &"she has two cards".into())
         );
         assert_documented(&json);
+        let shown = node.run(&["customer", "show", "+380441234567", "-o", "json"]).assert_ok();
+        assert_eq!(shown.json()["contacts"][1], json["contacts"][1]);
         let live = json["live"].as_array().expect("a list");
         assert_eq!(live.len(), 1, "{live:?}");
         assert_eq!((&live[0]["id"], &live[0]["stage"]), (&"c-3".into(), &"scheduled".into()));

@@ -19,7 +19,7 @@ use crate::failure::{CommandOutput, Failure};
 use crate::noun::{Effect, Noun};
 use crate::options::values::parse_duration;
 use crate::options::{Options, ReadArgs};
-use crate::output::{incomplete_warning, print};
+use crate::output::{RowLimit, incomplete_warning, print};
 use crate::records::clock::CentreClock;
 use crate::records::hit::{SearchHit, SearchHitKind};
 use crate::records::search_results::FindOutput;
@@ -64,8 +64,9 @@ impl Noun for FindArgs {
         _terminal: &mut dyn Terminal,
         _out: &mut dyn Write,
     ) -> Result<CommandOutput, Failure> {
-        print(&search(&ClusterConnection::open(options)?, self)?, options.output)
-            .map(CommandOutput::from)
+        let found = search(&ClusterConnection::open(options)?, self)?;
+        RowLimit::new(None, RESULTS_MAX, options.output).check(found.more)?;
+        print(&found, options.output).map(CommandOutput::from)
     }
 }
 

@@ -11,6 +11,7 @@ mod tables;
 mod tests;
 mod wording;
 
+use std::collections::BTreeSet;
 use std::io::Write;
 use std::time::{SystemTime, UNIX_EPOCH};
 
@@ -26,7 +27,7 @@ use crate::noun::{Effect, Noun};
 use crate::options::values::parse_duration;
 use crate::options::{Options, ReadArgs};
 use crate::output::format::Output;
-use crate::output::print;
+use crate::output::{RowLimit, print};
 use crate::terminal::Terminal;
 
 pub use self::markdown::post_mortem;
@@ -34,6 +35,10 @@ pub use self::rows::{
     ChangeRow, IncidentDetail, IncidentList, IncidentRow, NoteRow, SeriesRow, TimelineRow,
     TimelineTone,
 };
+
+/// The number of rows that a terminal shows by default.
+const SCREEN_ROWS: u32 = 50;
+const PAGE_INCIDENTS_MAX: u32 = 1_000;
 
 /// Incident subcommands.
 #[derive(Debug, Subcommand)]
@@ -54,9 +59,9 @@ pub struct IncidentListArgs {
     /// Only incidents that are open or ended within this time.
     #[arg(long, value_name = "DURATION", value_parser = parse_duration)]
     since: Option<Millis>,
-    /// Maximum number of incidents to show, keeping the most recent.
-    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=1_000), default_value = "50")]
-    last: u32,
+    /// Maximum number of rows, keeping the most recent [default: 50 on a terminal, otherwise all].
+    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=1_000))]
+    last: Option<u32>,
     #[command(flatten)]
     read: ReadArgs,
 }
@@ -104,7 +109,7 @@ impl Noun for IncidentVerb {
         let connection = ClusterConnection::open(options)?;
         let text = match self {
             Self::Note(args) => return note::append(options, &connection, args, terminal),
-            Self::List(args) => print(&list(&connection, args)?, options.output)?,
+            Self::List(args) => print(&list(&connection, args, options.output)?, options.output)?,
             Self::Show(IncidentShowArgs { incident, read })
             | Self::Report(IncidentShowArgs { incident, read }) => {
                 let (linearizable, incident) = (read.linearizable, incident.0);
@@ -123,14 +128,30 @@ impl Noun for IncidentVerb {
     }
 }
 
-fn list(connection: &ClusterConnection, args: &IncidentListArgs) -> Result<IncidentList, Failure> {
+fn list(
+    connection: &ClusterConnection,
+    args: &IncidentListArgs,
+    output: Output,
+) -> Result<IncidentList, Failure> {
     // The local clock saves a request, which is slow while there is no quorum.
     let now = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
     let from_ms = args.since.map_or(0, |since| (now.as_millis() as u64).saturating_sub(since.0));
-    let (linearizable, page_size) = (args.read.linearizable, args.last);
+    let limit = RowLimit::new(args.last, SCREEN_ROWS, output);
+    let (linearizable, page_size) = (args.read.linearizable, limit.page_size(PAGE_INCIDENTS_MAX));
     let request = api::ListIncidentsRequest { linearizable, from_ms, page_size, after: None };
-    let mut list = IncidentList::of(connection.read(request)?)?;
-    list.truncated |= list.incidents.len() > args.last as usize;
-    list.incidents.truncate(args.last as usize);
+    let mut all = connection.read(request.clone())?;
+    while all.next.is_some() && all.incidents.len() < limit.rows() {
+        let page = connection
+            .read(api::ListIncidentsRequest { after: all.next.take(), ..request.clone() })?;
+        all.incidents.extend(page.incidents);
+        (all.next, all.incomplete) = (page.next, all.incomplete || page.incomplete);
+        // A later page may repeat an incident, with an earlier revision.
+        let mut ids = BTreeSet::new();
+        all.incidents.retain(|incident| ids.insert(incident.id));
+    }
+    let mut list = IncidentList::of(all)?;
+    list.truncated |= list.incidents.len() > limit.rows();
+    limit.check(list.truncated)?;
+    list.incidents.truncate(limit.rows());
     Ok(list)
 }

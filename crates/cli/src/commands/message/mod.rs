@@ -7,23 +7,27 @@ use std::io::Write;
 
 use acd::ids::{AgentId, ContactId, QueueId};
 use clap::{Args, Subcommand};
+use client::message::Message;
 use i18n::tr;
 use proto::api::v1 as api;
 use proto::api::v1::search_messages_request::Only;
 use serde::Serialize;
 
 use self::release::{MessageReleaseArgs, release};
-pub(super) use self::row::MessageRow;
+use self::row::format_message;
 use crate::change::flow::ChangeFlow;
 use crate::connection::ClusterConnection;
 use crate::failure::{CommandOutput, Failure};
 use crate::noun::{Effect, Noun};
 use crate::options::values::{parse_agent, parse_contact, parse_queue};
 use crate::options::{Options, ReadArgs};
-use crate::output::{Freshness, Printable, incomplete_warning, print};
+use crate::output::format::Output;
+use crate::output::{Freshness, Printable, RowLimit, incomplete_warning, print};
 use crate::records::clock::{CentreClock, TimeArgs};
 use crate::terminal::Terminal;
 
+/// The number of rows that a terminal shows by default.
+const SCREEN_ROWS: u32 = 20;
 /// The maximum number of messages in a node's response.
 const PAGE_MESSAGES_MAX: u32 = 200;
 
@@ -68,9 +72,9 @@ pub struct MessageSearchArgs {
     /// Only messages written while this agent handled their contact.
     #[arg(long, value_name = "AGENT", value_parser = parse_agent)]
     agent: Option<AgentId>,
-    /// Maximum number of messages to show, keeping the most recent.
-    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=10_000), default_value = "20")]
-    last: u32,
+    /// Maximum number of rows, keeping the most recent [default: 20 on a terminal, otherwise all].
+    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=10_000))]
+    last: Option<u32>,
 }
 
 impl Noun for MessageVerb {
@@ -90,7 +94,7 @@ impl Noun for MessageVerb {
         let connection = ClusterConnection::open(options)?;
         let list = match self {
             Self::List(args) => read_transcript(&connection, args.contact.as_str(), args.read)?,
-            Self::Search(args) => search(&connection, args)?,
+            Self::Search(args) => search(&connection, args, options.output)?,
             Self::Release(MessageReleaseArgs { contact, consent }) => {
                 return release(
                     ChangeFlow { options, consent, terminal, out },
@@ -105,13 +109,13 @@ impl Noun for MessageVerb {
 
 /// A transcript, or the results of a search.
 #[derive(Debug, Serialize)]
-pub(super) struct MessageList {
+struct MessageList {
     freshness: Freshness,
     /// Whether a responding node may be missing messages.
-    pub incomplete: bool,
+    incomplete: bool,
     /// Whether the limit cut off older matches.
     more: bool,
-    pub messages: Vec<MessageRow>,
+    messages: Vec<Message>,
 }
 
 impl Printable for MessageList {
@@ -122,18 +126,18 @@ impl Printable for MessageList {
             incomplete_warning(self.incomplete),
         ];
         let notes = notes.into_iter().flatten().map(|note| format!("{note}\n"));
-        let parts = self.messages.iter().map(MessageRow::format).chain(notes);
+        let parts = self.messages.iter().map(format_message).chain(notes);
         parts.chain([self.freshness.footer()]).collect::<Vec<_>>().join("\n")
     }
 }
 
 /// Reads all messages of a contact, oldest first.
-pub(super) fn read_transcript(
+fn read_transcript(
     connection: &ClusterConnection,
     contact: &str,
     read: ReadArgs,
 ) -> Result<MessageList, Failure> {
-    let (mut messages, mut incomplete) = (Vec::<MessageRow>::new(), false);
+    let (mut messages, mut incomplete) = (Vec::<Message>::new(), false);
     loop {
         let page = connection.read(api::ListMessagesRequest {
             contact: contact.to_owned(),
@@ -143,7 +147,7 @@ pub(super) fn read_transcript(
         })?;
         let is_last = !page.more || page.messages.is_empty();
         incomplete |= page.incomplete;
-        messages.extend(page.messages.into_iter().map(MessageRow::from));
+        messages.extend(page.messages.into_iter().map(Message::from));
         if is_last {
             let freshness = Freshness::of(page.freshness)?;
             return Ok(MessageList { freshness, incomplete, more: false, messages });
@@ -154,7 +158,9 @@ pub(super) fn read_transcript(
 fn search(
     connection: &ClusterConnection,
     args: &MessageSearchArgs,
+    output: Output,
 ) -> Result<MessageList, Failure> {
+    let limit = RowLimit::new(args.last, SCREEN_ROWS, output);
     let clock = CentreClock::of(connection, ReadArgs { linearizable: false })?;
     let (from_ms, to_ms) = clock.range(&args.time);
     let only = match (args.set_aside, args.missed) {
@@ -170,17 +176,18 @@ fn search(
         queue: args.queue.as_ref().map(ToString::to_string),
         agent: args.agent.as_ref().map(ToString::to_string),
         // One extra match shows whether the limit cuts off any.
-        limit: (args.last + 1).min(PAGE_MESSAGES_MAX),
+        limit: limit.page_size(PAGE_MESSAGES_MAX - 1) + 1,
         after: None,
     };
     let (mut messages, mut incomplete) = (Vec::new(), false);
     loop {
         let page = connection.read(request.clone())?;
         incomplete |= page.incomplete;
-        messages.extend(page.messages.into_iter().map(MessageRow::from));
-        let more = messages.len() > args.last as usize;
+        messages.extend(page.messages.into_iter().map(Message::from));
+        let more = messages.len() > limit.rows();
         if more || page.next.is_none() {
-            messages.truncate(args.last as usize);
+            limit.check(more)?;
+            messages.truncate(limit.rows());
             let freshness = Freshness::of(page.freshness)?;
             return Ok(MessageList { freshness, incomplete, more, messages });
         }

@@ -14,7 +14,6 @@ use self::parts::{RecordingArgs, RecordingDownloadArgs};
 use self::play::RecordingPlayArgs;
 use self::problems::{RecordingCheckArgs, RecordingEraseArgs};
 use self::transcripts::RecordingSearchArgs;
-pub(super) use self::transcripts::TranscriptRow;
 use crate::connection::ClusterConnection;
 use crate::failure::{CommandOutput, Failure};
 use crate::noun::{Effect, Noun};
@@ -73,7 +72,7 @@ impl Noun for RecordingVerb {
                 show(options, connection, &transcripts::read(connection, &args.contact, terminal)?)
             }
             Self::Search(args) => {
-                show(options, connection, &transcripts::search(connection, args)?)
+                show(options, connection, &transcripts::search(connection, args, options.output)?)
             }
         }
     }

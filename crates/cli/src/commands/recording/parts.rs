@@ -5,10 +5,10 @@ use std::path::PathBuf;
 use acd::ids::ContactId;
 use clap::Args;
 use client::labels::transcript_state;
+use client::transcript::RecordingPart;
 use i18n::tr;
 use proto::api::v1 as api;
 use proto::api::v1::TranscriptState;
-use proto::stored::v1 as stored;
 use serde::Serialize;
 
 use crate::connection::ClusterConnection;
@@ -42,31 +42,10 @@ pub struct RecordingDownloadArgs {
     part: u16,
 }
 
-/// One agent's stretch of a recorded call.
-#[derive(Debug, Serialize)]
-pub(crate) struct PartRow {
-    pub contact: String,
-    pub started_ms: u64,
-    duration_ms: u64,
-    pub queue: String,
-    pub agent: Option<String>,
-    channels: u32,
-}
-
-impl From<stored::RecordingPart> for PartRow {
-    fn from(part: stored::RecordingPart) -> Self {
-        let stored::RecordingPart {
-            contact, started_ms, duration_ms, queue, agent, channels, ..
-        } = part;
-        let agent = Some(agent).filter(|agent| !agent.is_empty());
-        Self { contact, started_ms, duration_ms, queue, agent, channels }
-    }
-}
-
 #[derive(Debug, Serialize)]
 pub(super) struct RecordingRow {
     #[serde(flatten)]
-    pub part: PartRow,
+    pub part: RecordingPart,
     sites: Vec<String>,
     transcript: &'static str,
     #[serde(skip)]

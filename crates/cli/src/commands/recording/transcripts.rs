@@ -3,24 +3,26 @@
 use acd::ids::{AgentId, ContactId, QueueId};
 use clap::Args;
 use client::labels;
+use client::transcript::{RecordingPart, Segment, Transcript};
 use i18n::tr;
 use proto::api::v1 as api;
 use proto::api::v1::TranscriptState;
 use proto::stored::v1 as stored;
 use serde::Serialize;
 
-use super::parts::{
-    PartRow, RecordingList, RecordingRow, describe_state, list, unreachable_warning,
-};
+use super::parts::{RecordingList, RecordingRow, describe_state, list, unreachable_warning};
 use crate::connection::ClusterConnection;
 use crate::failure::Failure;
 use crate::options::ReadArgs;
 use crate::options::values::{parse_agent, parse_enum, parse_queue};
-use crate::output::{Printable, playback_position, time};
+use crate::output::format::Output;
+use crate::output::{Printable, RowLimit, playback_position, time};
 use crate::records::clock::{CentreClock, TimePoint, parse_time_point};
 use crate::terminal::Terminal;
 use crate::text::sanitise;
 
+/// The number of rows that a terminal shows by default.
+const SCREEN_ROWS: u32 = 20;
 /// The maximum number of hits in a node's response.
 const PAGE_HITS_MAX: u32 = 200;
 
@@ -47,89 +49,32 @@ pub struct RecordingSearchArgs {
     /// Only this agent's parts of contacts.
     #[arg(long, value_name = "AGENT", value_parser = parse_agent)]
     agent: Option<AgentId>,
-    /// Maximum number of results to show, keeping the most recent.
-    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=10_000), default_value = "20")]
-    last: u32,
+    /// Maximum number of rows, keeping the most recent [default: 20 on a terminal, otherwise all].
+    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=10_000))]
+    last: Option<u32>,
 }
 
-#[derive(Debug, Serialize)]
-struct SegmentRow {
-    speaker: &'static str,
-    start_ms: u64,
-    end_ms: u64,
-    text: String,
-}
-
-/// A part with its whole transcript, or with the segments that match a search.
-#[derive(Debug, Serialize)]
-pub(crate) struct TranscriptRow {
-    #[serde(flatten)]
-    part: PartRow,
-    transcript: &'static str,
-    #[serde(skip)]
-    state: TranscriptState,
-    segments: Vec<SegmentRow>,
-}
-
-impl TranscriptRow {
-    fn new(
-        part: PartRow,
-        state: TranscriptState,
-        segments: Vec<stored::TranscriptSegment>,
-    ) -> Self {
-        let segments = segments.into_iter().map(|segment| SegmentRow {
-            speaker: labels::speaker(segment.speaker()),
-            start_ms: segment.start_ms,
-            end_ms: segment.end_ms,
-            text: segment.text,
-        });
-        Self {
-            part,
-            transcript: labels::transcript_state(state),
-            state,
-            segments: segments.collect(),
-        }
+fn format_transcript(transcript: &Transcript) -> String {
+    let RecordingPart { contact, started_ms, queue, agent, .. } = &transcript.part;
+    let agent = agent.as_deref().unwrap_or_default();
+    let mut lines = vec![format!("{contact}  {}  {queue}  {agent}", time(*started_ms))];
+    if transcript.state != TranscriptState::Ready {
+        lines.push(format!("  ({})", describe_state(transcript.state)));
     }
-
-    /// Reads a part's whole transcript, if it is ready.
-    pub(crate) fn read(
-        connection: &ClusterConnection,
-        part: PartRow,
-        state: TranscriptState,
-    ) -> Result<Self, Failure> {
-        let request = api::GetRecordingTranscriptRequest {
-            contact: part.contact.clone(),
-            started_ms: part.started_ms,
+    lines.extend(transcript.segments.iter().map(|Segment { speaker, start_ms, text, .. }| {
+        let speech = match *speaker {
+            "customer" => tr!("recording-customer-speech", text),
+            "agent" => tr!("recording-agent-speech", text),
+            _ => text.clone(),
         };
-        let segments = match state {
-            TranscriptState::Ready => connection.read(request)?.segments,
-            _ => Vec::new(),
-        };
-        Ok(Self::new(part, state, segments))
-    }
-
-    fn format(&self) -> String {
-        let PartRow { contact, started_ms, queue, agent, .. } = &self.part;
-        let agent = agent.as_deref().unwrap_or_default();
-        let mut lines = vec![format!("{contact}  {}  {queue}  {agent}", time(*started_ms))];
-        if self.state != TranscriptState::Ready {
-            lines.push(format!("  ({})", describe_state(self.state)));
-        }
-        lines.extend(self.segments.iter().map(|SegmentRow { speaker, start_ms, text, .. }| {
-            let speech = match *speaker {
-                "customer" => tr!("recording-customer-speech", text),
-                "agent" => tr!("recording-agent-speech", text),
-                _ => text.clone(),
-            };
-            format!("{:>7}  {speech}", playback_position(*start_ms))
-        }));
-        lines.iter().map(|line| sanitise(line.trim_end()) + "\n").collect()
-    }
+        format!("{:>7}  {speech}", playback_position(*start_ms))
+    }));
+    lines.iter().map(|line| sanitise(line.trim_end()) + "\n").collect()
 }
 
 #[derive(Debug, Default, Serialize)]
 pub(super) struct TranscriptList {
-    recordings: Vec<TranscriptRow>,
+    recordings: Vec<Transcript>,
     unreachable_sites: Vec<String>,
     /// Whether the limit cut off older matches.
     more: bool,
@@ -143,8 +88,7 @@ impl Printable for TranscriptList {
             self.more.then(|| tr!("transcript-more-matches")),
         ];
         let notes = notes.into_iter().flatten().map(|note| format!("{note}\n"));
-        let parts: Vec<_> =
-            self.recordings.iter().map(TranscriptRow::format).chain(notes).collect();
+        let parts: Vec<_> = self.recordings.iter().map(format_transcript).chain(notes).collect();
         parts.join("\n") + &unreachable_warning(&self.unreachable_sites)
     }
 }
@@ -158,7 +102,16 @@ pub(super) fn read(
     let RecordingList { recordings, unreachable_sites } = list(connection, contact, terminal)?;
     let mut found = TranscriptList { unreachable_sites, ..TranscriptList::default() };
     for RecordingRow { part, state, .. } in recordings {
-        found.recordings.push(TranscriptRow::read(connection, part, state)?);
+        let (contact, started_ms) = (part.contact.clone(), part.started_ms);
+        let segments = match state {
+            TranscriptState::Ready => {
+                connection
+                    .read(api::GetRecordingTranscriptRequest { contact, started_ms })?
+                    .segments
+            }
+            _ => Vec::new(),
+        };
+        found.recordings.push(Transcript::new(part, state, segments));
     }
     Ok(found)
 }
@@ -166,14 +119,16 @@ pub(super) fn read(
 pub(super) fn search(
     connection: &ClusterConnection,
     args: &RecordingSearchArgs,
+    output: Output,
 ) -> Result<TranscriptList, Failure> {
+    let limit = RowLimit::new(args.last, SCREEN_ROWS, output);
     let mut request = api::SearchTranscriptsRequest {
         text: args.words.join(" "),
         speaker: args.speaker.unwrap_or_default().into(),
         queue: args.queue.as_ref().map(ToString::to_string),
         agent: args.agent.as_ref().map(ToString::to_string),
         // One extra match shows whether the limit cuts off any.
-        limit: (args.last + 1).min(PAGE_HITS_MAX),
+        limit: limit.page_size(PAGE_HITS_MAX - 1) + 1,
         ..Default::default()
     };
     // The listener role alone does not allow reading the centre's time zone.
@@ -188,16 +143,13 @@ pub(super) fn search(
         found.unreachable_sites.extend(page.unreachable_sites);
         found.recordings.extend(page.hits.into_iter().map(
             |api::TranscriptHit { part, segments }| {
-                TranscriptRow::new(
-                    part.unwrap_or_default().into(),
-                    TranscriptState::Ready,
-                    segments,
-                )
+                Transcript::new(part.unwrap_or_default().into(), TranscriptState::Ready, segments)
             },
         ));
-        found.more = found.recordings.len() > args.last as usize;
+        found.more = found.recordings.len() > limit.rows();
         if found.more || page.next_page.is_empty() {
-            found.recordings.truncate(args.last as usize);
+            limit.check(found.more)?;
+            found.recordings.truncate(limit.rows());
             found.unreachable_sites.sort();
             found.unreachable_sites.dedup();
             return Ok(found);

@@ -18,13 +18,15 @@ use crate::failure::Failure;
 use crate::options::values::parse_enum;
 use crate::options::{Options, ReadArgs};
 use crate::output::{
-    Cell, ColumnType, Freshness, Heading, Printable, Sheet, Table, incomplete_warning, left, right,
-    time, whole,
+    Cell, ColumnType, Freshness, Heading, Printable, RowLimit, Sheet, Table, incomplete_warning,
+    left, right, time, whole,
 };
 use crate::records::clock::CentreClock;
 use crate::records::report_args::FileArgs;
 use crate::terminal::Terminal;
 
+/// The number of rows that a terminal shows by default.
+const SCREEN_ROWS: u32 = 50;
 /// The maximum number of reviews in a node's response.
 const PAGE_REVIEWS_MAX: u32 = 500;
 
@@ -60,9 +62,9 @@ pub struct ReviewListArgs {
     /// Only these kinds: sampled, manual, low-csat, phrase, calibration.
     #[arg(long, value_name = "KIND", value_delimiter = ',', value_parser = |text: &str| parse_enum(text, review_kind))]
     kind: Vec<ReviewKind>,
-    /// Maximum number of results to show, keeping the most recent.
-    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..), default_value = "50", conflicts_with = "file")]
-    last: u32,
+    /// Maximum number of rows, keeping the most recent [default: 50 on a terminal, otherwise all].
+    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..), conflicts_with = "file")]
+    last: Option<u32>,
     #[command(flatten)]
     pub(super) file: FileArgs,
     #[command(flatten)]
@@ -86,7 +88,10 @@ pub(super) fn run(
 ) -> Result<String, Failure> {
     let connection = ClusterConnection::open(options)?;
     let clock = CentreClock::of(&connection, args.read)?;
-    let last = if args.file.file.is_some() { usize::MAX } else { args.last as usize };
+    let limit = match args.file.file {
+        Some(_) => RowLimit::All,
+        None => RowLimit::new(args.last, SCREEN_ROWS, options.output),
+    };
     let filter = args.filter.resolve(&clock);
     let period = ReportPeriod::elapsed(filter.from_ms.unwrap_or(0), filter.to_ms, clock.now_ms);
     let mut request = api::ListReviewsRequest {
@@ -102,9 +107,10 @@ pub(super) fn run(
         let page = connection.read(request.clone())?;
         incomplete |= page.incomplete;
         reviews.extend(page.reviews.into_iter().map(ReviewRow::from));
-        let more = reviews.len() > last;
+        let more = reviews.len() > limit.rows();
         if more || page.next.is_none() {
-            reviews.truncate(last);
+            limit.check(more)?;
+            reviews.truncate(limit.rows());
             break ReviewList {
                 freshness: Freshness::of(page.freshness)?,
                 incomplete,

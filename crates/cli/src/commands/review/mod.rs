@@ -11,7 +11,6 @@ use clap::{Args, Subcommand};
 use proto::api::v1 as api;
 
 use self::list::ReviewListArgs;
-pub(super) use self::show::CommentRow;
 use self::show::ReviewShowArgs;
 use crate::connection::ClusterConnection;
 use crate::failure::{CommandOutput, Failure};

@@ -4,6 +4,7 @@ use std::slice;
 
 use acd::features::quality::max_points;
 use clap::Args;
+use client::transcript::ReviewComment;
 use i18n::tr;
 use proto::api::v1 as api;
 use proto::stored::v1 as stored;
@@ -33,7 +34,7 @@ struct ReviewDetails {
     #[serde(flatten)]
     review: ReviewRow,
     items: Vec<ItemRow>,
-    comments: Vec<CommentRow>,
+    comments: Vec<ReviewComment>,
     /// Whether the contact was erased or has expired, and the comments with it.
     contact_removed: bool,
 }
@@ -45,24 +46,6 @@ struct ItemRow {
     weight: u32,
     critical: bool,
     max_points: u32,
-}
-
-#[derive(Debug, Serialize)]
-pub(crate) struct CommentRow {
-    author: String,
-    at_ms: u64,
-    item: Option<String>,
-    /// The start of the recording's part.
-    part: Option<u64>,
-    offset_ms: Option<u64>,
-    text: String,
-}
-
-impl From<stored::ReviewComment> for CommentRow {
-    fn from(comment: stored::ReviewComment) -> Self {
-        let stored::ReviewComment { author, at_ms, item, part, offset_ms, text, .. } = comment;
-        Self { author, at_ms, item, part, offset_ms, text }
-    }
 }
 
 pub(super) fn run(options: &Options, args: &ReviewShowArgs) -> Result<String, Failure> {
@@ -77,7 +60,7 @@ pub(super) fn run(options: &Options, args: &ReviewShowArgs) -> Result<String, Fa
         freshness: Freshness::of(found.freshness)?,
         review: found.review.unwrap_or_default().into(),
         items: items.collect(),
-        comments: found.comments.into_iter().map(CommentRow::from).collect(),
+        comments: found.comments.into_iter().map(ReviewComment::from).collect(),
         contact_removed: found.contact_removed,
     };
     print(&details, options.output)
@@ -112,22 +95,20 @@ fn describe_dispute(dispute: &DisputeRow) -> String {
     }
 }
 
-impl CommentRow {
-    /// Formats a heading and the text, which is quoted so that it cannot imitate other lines.
-    fn format(&self) -> String {
-        let mut heading = vec![self.author.clone(), time(self.at_ms)];
-        heading.extend(self.item.clone());
-        heading.extend(self.offset_ms.map(|ms| format!("[{}]", playback_position(ms))));
-        let quoted = self.text.lines().map(|line| format!("> {line}"));
-        let lines: Vec<_> = [heading.join("  ")].into_iter().chain(quoted).collect();
-        lines.iter().map(|line| sanitise(line) + "\n").collect()
-    }
+/// Formats a heading and the text, which is quoted so that it cannot imitate other lines.
+fn format_comment(comment: &ReviewComment) -> String {
+    let mut heading = vec![comment.author.clone(), time(comment.at_ms)];
+    heading.extend(comment.item.clone());
+    heading.extend(comment.offset_ms.map(|ms| format!("[{}]", playback_position(ms))));
+    let quoted = comment.text.lines().map(|line| format!("> {line}"));
+    let lines: Vec<_> = [heading.join("  ")].into_iter().chain(quoted).collect();
+    lines.iter().map(|line| sanitise(line) + "\n").collect()
 }
 
 impl Printable for ReviewDetails {
     fn table(&self) -> String {
         let mut parts = vec![review_table(slice::from_ref(&self.review)), self.item_table()];
-        parts.extend(self.comments.iter().map(CommentRow::format));
+        parts.extend(self.comments.iter().map(format_comment));
         parts.extend(self.contact_removed.then(|| format!("{}\n", tr!("review-contact-removed"))));
         parts.push(self.freshness.footer());
         parts.join("\n")

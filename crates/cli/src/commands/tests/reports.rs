@@ -294,6 +294,24 @@ fn last_contacts_are_read_without_earlier_pages() {
 }
 
 #[test]
+fn default_limit_applies_only_to_the_screen() {
+    let node = TestNode::start();
+    let closed = |n: u32| {
+        let record = stored::ContactRecord { contact: format!("c-{n}"), ..Default::default() };
+        api::RecordedContact { record: Some(record), amendments: Vec::new() }
+    };
+    node.state().canned.records = (0..1_100).map(closed).collect();
+    let run = |line: &str| node.run(&Vec::from_iter(line.split(' '))).assert_ok();
+    assert_eq!(run("report contacts --file -").out.lines().count(), 1 + 1_100);
+    assert_eq!(run("report contacts --file - --last 7").out.lines().count(), 1 + 7);
+    for command in ["report contacts", "customer show +380441234567"] {
+        let json = run(&format!("{command} -o json")).json();
+        assert_eq!(json["contacts"].as_array().map(Vec::len), Some(1_100), "{command}");
+        assert!(run(command).out.contains("There may be earlier contacts"), "{command}");
+    }
+}
+
+#[test]
 fn search_in_deleted_range_warns() {
     let node = TestNode::start();
     node.state().canned.deleted_before_ms = Some(1_797_804_000_000);
@@ -345,7 +363,7 @@ fn agent_history_shows_reason_duration_and_author() {
 }
 
 #[test]
-fn export_warns_of_incomplete_data() {
+fn export_of_incomplete_data_fails_unless_allowed() {
     let node = TestNode::start();
     let output_of = |line: &str| {
         let (text, warnings) = run_unattended(&node, line, || {});
@@ -358,7 +376,9 @@ fn export_warns_of_incomplete_data() {
     }
     node.state().canned.incomplete = true;
     for line in files {
-        assert_eq!(output_of(line).1, 1, "{line}");
+        let failed = node.run(&Vec::from_iter(line.split(' ')));
+        assert_eq!((failed.error(), failed.out.as_str()), ("E-EXPORT-INCOMPLETE", ""), "{line}");
+        assert_eq!(output_of(&format!("{line} --allow-incomplete")).1, 1, "{line}");
     }
     for line in ["report queues", "report contacts", "customer show +380441234567"] {
         let (text, warnings) = output_of(line);

@@ -1,6 +1,9 @@
-//! The `Exports` service: change detection for incremental exports.
+//! The `Exports` service: change detection for incremental exports, and the reads that complete a
+//! customer's export or erasure.
 
+mod customer_data;
 mod digests;
+mod erased;
 
 use std::sync::Arc;
 
@@ -20,7 +23,7 @@ use self::digests::{DigestCache, DigestProgress, by_day};
 use super::StateGauge;
 use crate::api::auth::permissions::ScopePolicy::Denied;
 use crate::api::auth::permissions::{AUDITORS, Method};
-use crate::api::common::intake::MESSAGE_BYTES_MAX;
+use crate::api::common::intake::{MESSAGE_BYTES_MAX, authenticated_caller};
 use crate::api::common::missing_records::unreadable_error;
 use crate::api::context::ServiceContext;
 use crate::api::reads::service::Viewer;
@@ -37,6 +40,8 @@ const RECORDS_PER_REQUEST: u64 = 50_000;
 pub(super) const METHODS: &[Method] = &[
     Method::new("/quorumcall.api.v1.Exports/ListDayDigests", AUDITORS, Denied).read_only(),
     Method::new("/quorumcall.api.v1.Exports/ReportSuccess", AUDITORS, Denied),
+    Method::new("/quorumcall.api.v1.Exports/FindErased", AUDITORS, Denied).read_only(),
+    Method::new("/quorumcall.api.v1.Exports/FindCustomerData", AUDITORS, Denied).read_only(),
 ];
 pub(super) const SECTIONS: &[SessionSection] = &[];
 pub(super) const GAUGES: &[StateGauge] = &[];
@@ -138,5 +143,21 @@ impl<RT: AsyncRuntime> Exports for ExportsService<RT> {
         let ServiceContext { node, administration, .. } = &self.context;
         LAST_EXPORT.store::<RT>(administration.disk.clone(), node.wall_ms()).await;
         Ok(Response::new(api::ReportExportSuccessResponse {}))
+    }
+
+    async fn find_erased(
+        &self,
+        message: Request<api::FindErasedRequest>,
+    ) -> Result<Response<api::FindErasedResponse>, Status> {
+        let caller = authenticated_caller(&message)?;
+        erased::find(&self.context.node, &caller, message.into_inner()).await.map(Response::new)
+    }
+
+    async fn find_customer_data(
+        &self,
+        message: Request<api::FindCustomerDataRequest>,
+    ) -> Result<Response<api::FindCustomerDataResponse>, Status> {
+        let caller = authenticated_caller(&message)?;
+        customer_data::find(&self.context, &caller, message.into_inner()).await.map(Response::new)
     }
 }

@@ -294,6 +294,34 @@ pub(crate) async fn audit_recording_search<RT: AsyncRuntime>(
     access.record(node, caller).await.map(drop)
 }
 
+/// Records an export of `count` campaign rows and script answers of a customer in the audit log.
+pub(crate) async fn audit_customer_data_export<RT: AsyncRuntime>(
+    node: &Node<RT>,
+    caller: &Caller,
+    customer: &str,
+    count: usize,
+) -> Result<(), Status> {
+    let access = CustomerDataRead {
+        criteria: vec![("rows_and_scripts", "true".to_owned())],
+        terms: vec![("customer", primary_name(node, customer))],
+        ..CustomerDataRead::new(AccessKind::Customer, count)
+    };
+    access.record(node, caller).await.map(drop)
+}
+
+/// Records a lookup that found `count` erased customers in the audit log.
+pub(crate) async fn audit_erasure_lookup<RT: AsyncRuntime>(
+    node: &Node<RT>,
+    caller: &Caller,
+    count: usize,
+) -> Result<(), Status> {
+    let access = CustomerDataRead {
+        criteria: vec![("erased", "true".to_owned())],
+        ..CustomerDataRead::new(AccessKind::Search, count)
+    };
+    access.record(node, caller).await.map(drop)
+}
+
 /// Records one page of a transcript search, with `count` hits, in the audit log.
 pub(crate) async fn audit_transcript_search<RT: AsyncRuntime>(
     node: &Node<RT>,

@@ -129,11 +129,13 @@ fn check_customer_export(centre: &QualityFixture) {
             "customer",
             "export",
             CUSTOMER,
+            "--allow-incomplete",
         ]))
     });
     let (full, partial) = (parsed(text(&listener.stdout)), parsed(text(&viewer.stdout)));
     assert_eq!(full["call_transcripts"][0]["segments"][1]["text"], "A refund, please", "{full}");
     assert_eq!(full["omitted_transcripts"], json!([]));
+    assert_eq!([&full["gaps"], &partial["gaps"]], [&json!([]), &json!(["transcripts"])]);
     assert_eq!(partial["call_transcripts"], json!([]));
     assert_eq!(partial["omitted_transcripts"], json!(["call-1", "call-2"]));
     assert!(text(&viewer.stderr).contains("listener role"), "{viewer:?}");

@@ -116,7 +116,9 @@ fn check_calibration(centre: &QualityFixture, olena: &Session<'_>, maria: &Sessi
     let review = format!("/v1/reviews/{}", opened["id"]);
     olena.post(200, &format!("{review}/score"), &evaluation(0));
     assert_eq!(maria.get(&review)["review"]["evaluations"], json!([]));
-    let export = parsed(&centre.world.must_run(&["customer", "export", CUSTOMER]));
+    let export =
+        parsed(&centre.world.must_run(&["customer", "export", CUSTOMER, "--allow-incomplete"]));
+    assert!(export["gaps"].to_string().contains("review-comments"), "{export}");
     let comments = &export["review_comments"];
     assert_eq!([&comments[0]["text"], &comments[1]["text"]], [COMMENT, "It was"]);
     assert_eq!(export["omitted_reviews"], json!([opened["id"]]));

@@ -59,7 +59,7 @@ pub(super) fn export(
 ) -> Result<String, Failure> {
     let clock = CentreClock::of(connection, args.read)?;
     let request = api::ListRecordsRequest { newest_first: true, ..args.request(&clock) };
-    let (range, limit) = ((request.from_ms, request.to_ms), u64::from(args.last));
+    let (range, limit) = ((request.from_ms, request.to_ms), args.last.map_or(u64::MAX, u64::from));
     let temporary_dir = file.temporary_dir();
     let spool_failed = |error: io::Error| Failure::write_failed(&temporary_dir, &error);
     let mut scripts = ScriptColumns::default();

@@ -8,7 +8,6 @@ mod script_columns;
 
 use std::io::Write;
 use std::mem;
-use std::ops::Range;
 
 use acd::features::campaigns::CAMPAIGN_ATTRIBUTE;
 use acd::features::ivr::PATH_ATTRIBUTE;
@@ -35,8 +34,8 @@ use crate::options::values::{
 use crate::options::{Options, ReadArgs};
 use crate::output::format::Output;
 use crate::output::{
-    Freshness, Printable, Table, duration, incomplete_warning, left, missing_field_failure, print,
-    right, whole,
+    Freshness, PRINTED_ROWS_MAX, Printable, RowLimit, Table, duration, incomplete_warning, left,
+    missing_field_failure, print, right, whole,
 };
 use crate::records::clock::{CentreClock, TimeArgs};
 use crate::records::hit::SearchHit;
@@ -45,13 +44,13 @@ use crate::records::report_args::{FileArgs, parse_interval};
 use crate::records::search_results::FindOutput;
 use crate::terminal::Terminal;
 
+/// The number of rows that a terminal shows by default.
+const SCREEN_ROWS: u32 = 1_000;
 /// The minimum and maximum number of contacts requested per page. A node scans few contacts for a
 /// small page, so rare matches would need many requests.
 const PAGE_SIZES: (u32, u32) = (100, 1_000);
 /// The default repeat-contact window in days, as in `report queues --repeats`.
 const REPEAT_DAYS: u32 = 7;
-/// Maximum number of contacts in a table or JSON output, which are built in memory.
-const PRINTED_CONTACTS_MAX: u32 = 1_000_000;
 
 /// Arguments of `quorumcall report contacts`.
 #[derive(Debug, Args)]
@@ -95,9 +94,9 @@ pub struct ContactsArgs {
     /// Only contacts on this channel when they ended.
     #[arg(long, value_name = "CHANNEL", value_parser = parse_channel)]
     pub channel: Option<stored::Channel>,
-    /// Maximum number of contacts to show, keeping the most recent.
-    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..), default_value = "1000")]
-    pub last: u32,
+    /// Maximum number of rows, keeping the most recent [default: 1000 on a terminal, otherwise all].
+    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..))]
+    pub last: Option<u32>,
     /// File output options.
     #[command(flatten)]
     pub file: FileArgs,
@@ -133,16 +132,18 @@ pub(crate) fn read(
     args: &ContactsArgs,
     is_human_readable: bool,
 ) -> Result<ContactRecords, Failure> {
-    if args.last > PRINTED_CONTACTS_MAX {
+    if args.last > Some(PRINTED_ROWS_MAX) {
         return Err(Failure::new(
             ErrorCode::InvalidArgument,
             tr!("error-nothing-done"),
-            tr!("export-too-many-to-print", max = PRINTED_CONTACTS_MAX),
+            tr!("export-too-many-to-print", max = PRINTED_ROWS_MAX),
             tr!("export-too-many-to-print-remedy"),
         ));
     }
     let clock = CentreClock::of(connection, args.read)?;
-    let (request, last) = (args.request(&clock), args.last as usize);
+    let output = if is_human_readable { Output::Table } else { Output::Json };
+    let limit = RowLimit::new(args.last, SCREEN_ROWS, output);
+    let (request, last) = (args.request(&clock), limit.rows());
     let range = (request.from_ms, request.to_ms);
     let fetch = |page: api::ListRecordsRequest| {
         let mut page = connection.read(page)?;
@@ -153,6 +154,7 @@ pub(crate) fn read(
         true => ContactRecords::read_by_suffix(connection, request, last, clock)?,
         false => ContactRecords::collect(fetch, request, last, clock)?,
     };
+    limit.check(records.more)?;
     records.to_call_back = args.call_back;
     records.period = Some(args.period(range, records.freshness.now_ms));
     if let Some(length) = args.by {
@@ -235,7 +237,7 @@ pub(crate) struct ContactRecords {
     /// Contacts in the range that closed before this time have been deleted. `None` if none have.
     deleted_before_ms: Option<u64>,
     /// Whether earlier matches may have been cut off by the limit.
-    more: bool,
+    pub more: bool,
     pub contacts: Vec<RecordRow>,
     /// The other ids of the requested customer, whose contacts are included.
     #[serde(skip_serializing_if = "Vec::is_empty")]
@@ -280,16 +282,6 @@ pub(crate) struct RecordRow {
 impl RecordRow {
     pub(crate) fn id(&self) -> &str {
         &self.contact
-    }
-
-    /// Returns the time from the contact's arrival until it closed.
-    pub(crate) fn period_ms(&self) -> Range<u64> {
-        self.record.contact.arrived_ms..self.record.contact.closed_ms
-    }
-
-    /// Returns the contact's id if the contact has messages.
-    pub(crate) fn conversation_id(&self) -> Option<&str> {
-        self.record.contact.conversation.as_ref().map(|_| self.contact.as_str())
     }
 
     fn of(stored: api::RecordedContact) -> Result<Self, Failure> {
@@ -369,16 +361,6 @@ impl ContactRecords {
         clock: CentreClock,
     ) -> Result<Self, Failure> {
         Self::collect(|page| connection.read(page), request, limit, clock)
-    }
-
-    /// Reads the `limit` most recent matching contacts, and has the read audited as an export.
-    pub(crate) fn export(
-        connection: &ClusterConnection,
-        request: api::ListRecordsRequest,
-        limit: usize,
-        clock: CentreClock,
-    ) -> Result<Self, Failure> {
-        Self::collect(|page| connection.read(client::Export(page)), request, limit, clock)
     }
 
     fn collect(

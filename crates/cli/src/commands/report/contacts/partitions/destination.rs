@@ -110,6 +110,17 @@ impl Destination {
         }
     }
 
+    /// Opens the file of `day`, or a temporary copy of it.
+    pub(super) fn open_day(&self, day: Day) -> Result<File, Failure> {
+        match self {
+            Self::Directory { path, .. } => {
+                let path = path.join(day_directory(day)).join(DAY_FILE_NAME);
+                File::open(&path).map_err(|error| Failure::read_failed(&path, &error))
+            }
+            Self::S3 { bucket, prefix } => bucket.download(&day_key(prefix, day)),
+        }
+    }
+
     /// Creates or replaces the file of `day`. Returns `false`, and changes nothing, if `content`
     /// does.
     pub(super) fn write_day(

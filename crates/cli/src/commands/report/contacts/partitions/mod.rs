@@ -9,6 +9,7 @@
 //! Digests are read before contacts, so a file is never older than its digest in the manifest. A
 //! change in between only causes another rewrite.
 
+mod archive;
 mod destination;
 mod manifest;
 mod plan;
@@ -70,7 +71,9 @@ struct ExportSummary {
     archived: usize,
     /// The days that are left to a later run.
     postponed: Vec<Day>,
-    /// The archived days that may contain erased customers.
+    /// The number of erased customers' contacts that were removed from archived days.
+    erased: u64,
+    /// The archived days that may contain erased customers, because they could not be rewritten.
     unerased: Vec<Day>,
     /// The log index of the latest erasure that the run has applied.
     erasure_index: u64,
@@ -107,11 +110,26 @@ pub(in crate::commands::report) fn run(
     let save = |manifest: &Manifest| destination.write_manifest(to_json(manifest)?.into_bytes());
     save(&manifest)?;
 
+    // Erasures come first, so that a day that cannot be exported does not delay them.
+    let mut erased = 0;
+    for day in manifest.unerased_days(cluster.erasure_index) {
+        match archive::erase_customers(&connection, &destination, day) {
+            Ok(removed) => {
+                erased += removed;
+                manifest.record_erasure(day, removed, cluster.erasure_index);
+                save(&manifest)?;
+            }
+            // The day stays unerased, which fails the run once the other days are written.
+            Err(Failure { what, why, .. }) => terminal.say(&format!("{}: {what}: {why}", day.0)),
+        }
+    }
+
     let mut summary = ExportSummary {
         unchanged: planned(Action::Keep).count(),
         archived: manifest.days.values().filter(|exported| exported.is_archived).count(),
         postponed: planned(Action::Postpone).map(|planned| planned.day).collect(),
         unerased: manifest.unerased_days(cluster.erasure_index),
+        erased,
         erasure_index: cluster.erasure_index,
         ..ExportSummary::default()
     };

@@ -134,6 +134,14 @@ impl Manifest {
         days.map(|(day, _)| *day).collect()
     }
 
+    /// Records that the erasures up to `erasure_index` have removed `contacts` from an archived day.
+    pub(super) fn record_erasure(&mut self, day: Day, contacts: u64, erasure_index: u64) {
+        if let Some(exported) = self.days.get_mut(&day) {
+            exported.contacts = exported.contacts.saturating_sub(contacts);
+            exported.erasure_index = erasure_index;
+        }
+    }
+
     /// Records that an operator has applied the erasures up to `erasure_index` to the archived days.
     pub(super) fn confirm_erasures(&mut self, erasure_index: u64) {
         for exported in self.days.values_mut().filter(|exported| exported.is_archived) {

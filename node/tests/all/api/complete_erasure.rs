@@ -1,0 +1,101 @@
+//! An erasure leaves nothing of its customer: not in the audit log, and not in a late voicemail.
+
+use acd::channel::{Channel, Channels};
+use acd::command::ConfigCommand;
+use acd::config::QueueConfig;
+use acd::features::prompts::wav;
+use acd::ids::{ContactId, QueueId};
+use acd::text::{Attributes, Label};
+use proto::api::v1 as api;
+use proto::api::v1::change_do_not_call_request::Change;
+use proto::api::v1::do_not_call_client::DoNotCallClient;
+use proto::api::v1::voicemails_client::VoicemailsClient;
+use proto::stored::v1 as stored;
+use proto::stored::v1::contact_command;
+
+use super::centre::*;
+use crate::common::*;
+
+const NUMBER: &str = "+380441234567";
+
+fn attributes(items: &[(&str, &str)]) -> bytes::Bytes {
+    let append =
+        |all: Attributes, (name, value): &(&str, &str)| all.with_appended(name, value).unwrap();
+    items.iter().fold(Attributes::default(), append).as_bytes().to_vec().into()
+}
+
+fn erasure(reason: &str) -> api::EraseCustomerRequest {
+    let (reason, customer) = (Some(reason.to_owned()), NUMBER.to_owned());
+    api::EraseCustomerRequest { request: Some(request()), reason, customer }
+}
+
+async fn erase(centre: &TestCentre) {
+    let erase = erasure("ticket 4567");
+    retry_until_committed(async || {
+        centre.administration(1, ADMIN).erase_customer(erase.clone()).await
+    })
+    .await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn reason_that_identifies_the_customer_is_rejected() {
+    let centre = TestCentre::open("").await;
+    let items = [("from", NUMBER), ("customer", "greta@example.org"), ("name", "Greta Holm")];
+    let call = stored::Enqueue { attributes: attributes(&items), ..call("c-1", "billing") };
+    retry_until_committed(async || centre.contacts(1, "edge").enqueue(call.clone()).await).await;
+
+    let reason = Some("spam from 044 123 45 67".to_owned());
+    let remove =
+        contact_command::Command::Remove(contact_command::Remove { contact: "c-1".into() });
+    let command = Some(stored::ContactCommand { command: Some(remove) });
+    let remove =
+        api::SteerContactRequest { request: Some(request()), reason: reason.clone(), command };
+    invalid(centre.administration(1, "sasha").steer_contact(remove)).await;
+    let change = Some(Change::Add(NUMBER.into()));
+    let add = api::ChangeDoNotCallRequest { request: Some(request()), reason, change };
+    invalid(DoNotCallClient::with_origin(centre.channel(1, "sasha"), origin()).change(add)).await;
+
+    centre.hang_up("c-1").await;
+    for reason in ["(044) 123-45-67 asked", "Request from Greta@example.org", "GRETA HOLM, by post"]
+    {
+        let message =
+            invalid(centre.administration(1, ADMIN).erase_customer(erasure(reason))).await;
+        assert!(message.contains("audit log"), "{message}");
+    }
+    assert!(centre.cluster.node(1).state().view().centre().erasures().is_empty());
+    erase(&centre).await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn voicemail_from_before_the_erasure_is_discarded() {
+    let centre = TestCentre::open("").await;
+    let mut queue =
+        QueueConfig::new(QueueId::new("mailbox").unwrap(), Label::new("Mailbox").unwrap());
+    queue.channels = Channels::of(&[Channel::Message]);
+    centre.configure(ConfigCommand::PutQueue { config: queue, expected: None }).await;
+    erase(&centre).await;
+    for (contact, age_ms, is_kept) in [("vm-old", 3_600_000, false), ("vm-new", 0, true)] {
+        let voicemail = api::DeliverVoicemailRequest {
+            contact: contact.into(),
+            queue: "mailbox".into(),
+            attributes: attributes(&[("from", NUMBER)]),
+            wav: wav::encode(&[0; 16_000]).into(),
+            age_ms,
+        };
+        let deliver = async || {
+            VoicemailsClient::with_origin(centre.channel(1, "edge"), origin())
+                .deliver(voicemail.clone())
+                .await
+        };
+        retry_until_committed(deliver).await;
+        centre.cluster.assert_converged().await;
+        let audio = centre
+            .cluster
+            .node(1)
+            .state()
+            .view()
+            .centre()
+            .voicemail(&ContactId::new(contact).unwrap());
+        assert_eq!(audio.is_some(), is_kept, "{contact}");
+    }
+}
