@@ -48,6 +48,8 @@ fn generate(out_dir: &Path) -> Result<(), Box<dyn Error>> {
         .skip_debug([
             "quorumcall.peer.v1.FetchAuthorityResponse",
             "quorumcall.api.v1.ChangePasswordRequest",
+            "quorumcall.api.v1.CheckPhoneLoginRequest",
+            "quorumcall.api.v1.SetPhonePinRequest",
             "quorumcall.api.v1.SaveBackupRequest",
             "quorumcall.api.v1.SaveIncrementalBackupRequest",
             "quorumcall.api.v1.StoredBackupObjects",

@@ -43,6 +43,7 @@ impl Centre {
             | IdentityCommand::DeleteSshKey { .. }
             | IdentityCommand::Invite { .. }
             | IdentityCommand::DeletePassword { .. }
+            | IdentityCommand::UnbindSso { .. }
             | IdentityCommand::Vouch { .. } => dispatch::misrouted(),
         }
     }
@@ -168,7 +169,8 @@ impl Centre {
     }
 
     fn reactivate(&mut self, principal: &PrincipalId, expected: Option<Revision>) -> Outcome {
-        if self.permanent_roles(principal).is_empty() {
+        // An account with only group roles exists through its binding.
+        if self.permanent_roles(principal).is_empty() && self.sso_binding(principal).is_none() {
             return Err(unknown_object("principal", principal.as_str()));
         }
         let existing = self.subject(principal).map(|subject| subject.revision);
@@ -256,7 +258,8 @@ impl Centre {
         }
         let (principal, revoked) = (subject.id.clone(), invalidates_certificate(&before, &subject));
         let revision = self.store_subject(subject)?;
-        self.events.push(Event::Identity { principal, revoked });
+        self.events.push(Event::Identity { principal: principal.clone(), revoked });
+        self.log_out_if_revoked(&principal);
         Ok(Reply::Revised { revision })
     }
 

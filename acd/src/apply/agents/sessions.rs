@@ -64,8 +64,7 @@ impl Centre {
                 if self.agents.get(slot).session.is_none() {
                     return Err(Rejection::StaleSession { agent: agent.as_str().into() });
                 }
-                self.release_agent_work(slot, false);
-                self.go_offline(slot, AgentEvent::LoggedOut);
+                self.end_session(slot);
                 Ok(Reply::Done)
             }
             AgentCommand::UsePhone { agent, epoch, phone, alone } => {
@@ -122,6 +121,7 @@ impl Centre {
     fn log_in(&mut self, principal: &PrincipalId, id: &AgentId, node: NodeId) -> Outcome {
         self.check_owner(principal, id.as_str())?;
         let slot = self.find_agent(id)?;
+        self.check_agent_active(id)?;
         let site = match self.relayed_site(principal, self.agents.get(slot), node) {
             Some(site) => site,
             None => self.find_host_site(node)?,
@@ -199,9 +199,14 @@ impl Centre {
         if agent.work.iter().any(is_live) || !agent.passed_on.is_empty() {
             return Err(Rejection::AgentBusy { agent: agent.id().as_str().into() });
         }
+        self.end_session(slot);
+        Ok(Reply::Done)
+    }
+
+    /// Logs the agent out. Their offers are requeued, and their conversations become orphans.
+    pub(crate) fn end_session(&mut self, slot: Slot<Agent>) {
         self.release_agent_work(slot, false);
         self.go_offline(slot, AgentEvent::LoggedOut);
-        Ok(Reply::Done)
     }
 
     /// Logs the agent out, ending the session permanently, and emits `event`.

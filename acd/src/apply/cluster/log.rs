@@ -110,6 +110,9 @@ impl Centre {
         }
         self.activate_feature_level(to);
         self.events.push(Event::VersionRaised { to });
+        if to == level::PHONE_ACCESS {
+            self.log_out_revoked_agents();
+        }
         match to {
             3 => self.migrate_callbacks(),
             4 => self.invalidate_removed_principals(),

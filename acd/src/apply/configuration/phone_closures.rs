@@ -7,11 +7,11 @@ use crate::apply::{Outcome, unknown_object};
 use crate::command::{ConfigCommand, Submission};
 use crate::config::Phone;
 use crate::ids::{PrincipalId, QueueId};
-use crate::limits;
 use crate::rejection::Rejection;
 use crate::reply::Reply;
 use crate::state::centre::Centre;
 use crate::text::Label;
+use crate::{level, limits};
 
 impl Centre {
     /// Closes or reopens `queue` as the owner of `phone`, whose roles and scope must permit it. The
@@ -28,6 +28,7 @@ impl Centre {
             return Err(Rejection::NotYours { principal, owner });
         }
         let owner = self.phone_owner(phone)?;
+        self.check_no_guest(phone, &owner)?;
         if self.queues.get(self.find_queue(&queue)?).closure.is_none() == open {
             return Ok(Reply::Done); // A retry.
         }
@@ -45,8 +46,25 @@ impl Centre {
         })
     }
 
+    /// Rejects a phone at which an agent other than `owner` is logged in, who must not act with the
+    /// owner's roles.
+    fn check_no_guest(&self, phone: &Phone, owner: &PrincipalId) -> Result<(), Rejection> {
+        let is_guest = |agent: &&Agent| {
+            agent.session.is_some()
+                && agent.effective_phone() == Some(phone)
+                && agent.id().as_str() != owner.as_str()
+        };
+        match self.agents.iter().find(is_guest) {
+            Some(guest) if self.supports_level(level::PHONE_ACCESS) => {
+                let (principal, owner) = (guest.id().as_str().into(), owner.as_str().into());
+                Err(Rejection::NotYours { principal, owner })
+            }
+            _ => Ok(()),
+        }
+    }
+
     /// Returns the principal of the only agent who has `phone` on the roster. Hot-desking is
-    /// ignored, because it needs no password.
+    /// ignored, because a PIN grants only an agent's session, not the person's other roles.
     fn phone_owner(&self, phone: &Phone) -> Result<PrincipalId, Rejection> {
         let owns = |agent: &&Agent| match agent.phone.as_deref() {
             Some(own) => own == phone,

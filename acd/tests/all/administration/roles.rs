@@ -9,6 +9,7 @@ use acd::config::{
     WholeQueue, WholeSite,
 };
 use acd::features::channels::ChannelCommand;
+use acd::features::phone_access::PhonePinCommand;
 use acd::features::sign_in::CredentialCommand;
 use acd::ids::{AlarmId, CalendarId, DrillId, NodeId, OfferToken, Revision, Seq, SessionEpoch};
 use acd::island::Island;
@@ -23,6 +24,7 @@ use acd::time::{LogTime, Millis};
 
 use crate::features::campaigns;
 use crate::features::conversations;
+use crate::features::phone_access;
 use crate::features::prompts::{asset, put, record, welcome};
 use crate::features::quality;
 use crate::features::service_health;
@@ -127,8 +129,15 @@ table! {
     C::Channel(ChannelCommand::Delete { .. }) => channels::delete("mail") => [Admin];
     C::Channel(_) => channels::set_secret("mail", Revision(1)) => [Admin];
     C::Credential(CredentialCommand::EnrolGateway { .. }) => credentials::enrol("kyiv") => [Node];
+    C::Credential(CredentialCommand::BindSso { .. }) =>
+        crate::features::sso_bindings::bind("vira", "7", None) => [Node];
     C::Credential(_) => credentials::change_password(at(0)) =>
         [Viewer, Supervisor, Operator, Admin, Agent, Listener, Ingress, Gateway];
+    // PINs.
+    C::PhonePin(PhonePinCommand::SetPin { .. }) => phone_access::set_pin("anna") => [Agent, Admin];
+    C::PhonePin(PhonePinCommand::ClearPin { .. }) =>
+        phone_access::clear_pin("anna") => [Agent, Admin];
+    C::PhonePin(_) => phone_access::attempt_at(at(0), true) => [Gateway];
     // Restores.
     C::Restore(Rs::Restored { .. }) => Rs::Restored { taken: at(0), restored: at(1) } => [Node];
     C::Restore(Rs::CheckFailed { .. }) => Rs::CheckFailed { why: label("damaged") } => [Admin];
@@ -193,7 +202,7 @@ table! {
     // Campaigns.
     C::Campaign(
         Cp::Create { .. } | Cp::Configure { .. } | Cp::SetStatus { .. } | Cp::Delete { .. } | Cp::Export { .. }
-        | Cp::ResetRows { .. } | Cp::Append { .. }
+        | Cp::ResetRows { .. } | Cp::Append { .. } | Cp::Refuse { .. }
     ) => Cp::Delete { campaign: campaigns::id() } => [Supervisor, Admin];
     C::Campaign(Cp::Dial { .. } | Cp::Exclude { .. } | Cp::ReplaceList { .. } | Cp::PostponeCallback { .. }) =>
         Cp::ReplaceList { campaign: campaigns::id(), erasure: 1, list: vec![] } => [Node];
@@ -523,6 +532,7 @@ table! {
         principal: principal("desk"), invitation: PublicKey::of_invitation([7; 32]),
         expires: at(9_999),
     } => [Admin];
+    C::Identity(I::UnbindSso { .. }) => I::UnbindSso { principal: principal("desk") } => [Admin];
     C::Identity(I::DeletePassword { .. }) =>
         I::DeletePassword { principal: principal("desk") } => [Admin];
     C::Identity(I::Vouch { .. }) => I::Vouch {

@@ -97,6 +97,9 @@ impl Model {
     fn log_in(&mut self, who: &PrincipalId, id: &AgentId, node: NodeId) -> Outcome {
         self.check_owner(who, id.as_str())?;
         self.find_agent(id)?;
+        if self.is_agent_revoked(id) {
+            return Err(Rejection::IdentityRevoked { principal: id.to_string() });
+        }
         let own = self.principals.get(who).and_then(|known| known.site.clone());
         let own = own.or(self.phone_of(id).map(|phone| phone.site));
         let own = own.unwrap_or(self.agents[id].home_site().clone());
@@ -248,7 +251,7 @@ impl Model {
         }
     }
 
-    fn lose_work(&mut self, id: &AgentId, has_phone: bool) {
+    pub fn lose_work(&mut self, id: &AgentId, has_phone: bool) {
         for contact in self.work_of(id) {
             // Ending an earlier contact may also have ended this one.
             if self.contacts.get(&contact).is_none_or(|c| c.with.is_none()) {

@@ -33,6 +33,7 @@ mod outbound;
 mod phones;
 mod queues;
 mod relocation;
+mod revocation;
 mod sites;
 mod streams;
 mod time;

@@ -389,6 +389,9 @@ impl Model {
                 if to > limits::CLUSTER_VERSION_MAX {
                     self.events.push(Event::VersionUnknown { to });
                 }
+                if to == acd::level::PHONE_ACCESS {
+                    self.log_out_revoked_agents();
+                }
                 match to {
                     3 => self.migrate_callbacks(),
                     4 => self.prune_roleless(),

@@ -152,10 +152,16 @@ impl Model {
         let is_connected = self.agents[agent].works_at().is_some();
         let is_spoken = contact.channel.medium() == Medium::Voice;
         let is_question = contact.consult_of.is_some();
-        let is_loop = contact.transfers >= limits::TRANSFERS_PER_CONTACT_MAX;
         if self.feature_level < 3 || is_connected || is_spoken || is_question {
             return false;
         }
+        self.take_from_agent(id)
+    }
+
+    /// Gives a contact to the consulted agent in its conference, or else returns it to its queue.
+    /// Returns whether either happened.
+    pub fn take_from_agent(&mut self, id: &ContactId) -> bool {
+        let is_loop = self.c(id).transfers >= limits::TRANSFERS_PER_CONTACT_MAX;
         if let Some(colleague) = self.successor_leg(id) {
             self.complete_transfer(id, &colleague);
             return true;
