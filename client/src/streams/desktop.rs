@@ -19,6 +19,7 @@ use proto::api::v1 as api;
 use proto::api::v1::desktop_client::DesktopClient;
 use proto::api::v1::desktop_event::{Answered, Ended, Event, Gone, Item, Opened, Standing, Why};
 use proto::api::v1::desktop_request::{Open, Request};
+use proto::error_text::ErrorText;
 use tokio::sync::{mpsc, watch};
 use tokio::time::{Instant, sleep_until, timeout};
 use tonic::{Status, Streaming};
@@ -94,8 +95,8 @@ pub enum DesktopUpdate {
         /// Why the session broke or could not be opened.
         why: String,
     },
-    /// The session ended by logout, takeover or forced logout. Call [`Desktop::reopen`] to open
-    /// another.
+    /// The session ended by logout, takeover, forced logout or revocation. Call [`Desktop::reopen`]
+    /// to open another.
     Over {
         /// Why the session ended.
         why: Why,
@@ -121,6 +122,29 @@ struct OpenedSession {
     opened: Opened,
 }
 
+/// Why a session could not be opened.
+enum OpenFailure {
+    /// The agent or the caller is revoked, so no node would accept a retry.
+    Revoked,
+    Other(String),
+}
+
+impl OpenFailure {
+    fn of(status: &Status) -> Self {
+        let code = ErrorText::from_status(status).and_then(|mut it| it.arguments.remove("code"));
+        match code.as_deref() {
+            Some("identity-revoked") => Self::Revoked,
+            _ => Self::Other(format_status(status)),
+        }
+    }
+}
+
+impl<T: Into<String>> From<T> for OpenFailure {
+    fn from(why: T) -> Self {
+        Self::Other(why.into())
+    }
+}
+
 /// A session that is being opened.
 struct OpeningSession {
     endpoint: usize,
@@ -130,7 +154,7 @@ struct OpeningSession {
     is_advised: bool,
     /// Whether the node was relaying a lost site's sessions when the login was sent.
     is_relayed: bool,
-    future: BoxFuture<'static, Result<OpenedSession, String>>,
+    future: BoxFuture<'static, Result<OpenedSession, OpenFailure>>,
 }
 
 /// An agent desktop client.
@@ -384,20 +408,21 @@ impl Desktop {
                 .map_err(|_| "the node did not respond")?
                 .map_err(|status| format_status(&status))?;
             let mut events = events.into_inner();
-            let first = events.message().await.map_err(|status| format_status(&status))?;
+            let first = events.message().await.map_err(|status| OpenFailure::of(&status))?;
             let first = first.ok_or("the node closed the session immediately")?;
             match first.event {
                 Some(Event::Opened(all)) => {
                     Ok(OpenedSession { requests, events, index: first.index, opened: all })
                 }
                 Some(Event::Ended(Ended { why, .. })) => {
-                    Err(format!("the session ended immediately: {}", decode_why(why).as_str_name()))
+                    let why = decode_why(why).as_str_name();
+                    Err(OpenFailure::Other(format!("the session ended immediately: {why}")))
                 }
-                _ => Err("unexpected first message from the node".to_owned()),
+                _ => Err(OpenFailure::from("unexpected first message from the node")),
             }
         };
         let opened = timeout(OPEN_TIMEOUT, opened)
-            .map(|opened| opened.unwrap_or_else(|_| Err("timed out".to_owned())));
+            .map(|opened| opened.unwrap_or_else(|_| Err(OpenFailure::from("timed out"))));
         self.opening = Some(OpeningSession {
             endpoint,
             since: Instant::now(),
@@ -407,7 +432,7 @@ impl Desktop {
         });
     }
 
-    fn on_opened(&mut self, opened: Result<OpenedSession, String>) {
+    fn on_opened(&mut self, opened: Result<OpenedSession, OpenFailure>) {
         let Some(OpeningSession { endpoint, since, is_advised, is_relayed, .. }) =
             self.opening.take()
         else {
@@ -434,7 +459,8 @@ impl Desktop {
                 self.reset_sections(&all);
                 self.updates.push_back(DesktopUpdate::Opened { index, endpoint, all });
             }
-            Err(why) => {
+            Err(OpenFailure::Revoked) => self.on_ended(Why::Forced, None),
+            Err(OpenFailure::Other(why)) => {
                 self.endpoints[endpoint].not_opened(since.elapsed());
                 if is_advised && self.session.is_some() {
                     return;
@@ -558,7 +584,7 @@ async fn next_message(session: &mut Option<Session>) -> Result<Option<api::Deskt
 
 async fn next_opened_session(
     opening: &mut Option<OpeningSession>,
-) -> Result<OpenedSession, String> {
+) -> Result<OpenedSession, OpenFailure> {
     match opening {
         Some(opening) => opening.future.as_mut().await,
         None => std::future::pending().await,

@@ -19,6 +19,7 @@ mod ivr;
 mod level_5;
 mod message_search;
 pub(crate) mod messages;
+mod phone_pins;
 mod prompts;
 mod quality;
 pub(crate) mod recording_problems;
@@ -65,6 +66,7 @@ features!(
     drills(Drill),
     inboxes(Conversation),
     incidents(Incident),
+    phone_pins(PhonePin),
     prompts(Prompt),
     quality(Quality),
     restores(Restore),

@@ -20,6 +20,7 @@ mod incidents;
 mod ivr;
 mod messages;
 mod outbound;
+mod phone_pins;
 mod prompts;
 mod quality;
 mod recordings;
@@ -81,6 +82,7 @@ features!(
     incidents,
     ivr,
     messages,
+    phone_pins,
     prompts,
     quality,
     recordings,

@@ -13,7 +13,7 @@ const DUMMY_HASH: &str = "$argon2id$v=19$m=19456,t=2,p=1$AAAAAAAAAAAAAAAAAAAAAA$
 /// # Errors
 ///
 /// Fails if the memory for hashing cannot be allocated.
-pub(super) fn hash(password: &str, salt: [u8; 16]) -> Result<PasswordHash, String> {
+pub(crate) fn hash(password: &str, salt: [u8; 16]) -> Result<PasswordHash, String> {
     let hash = Argon2::default().hash_password_with_salt(password.as_bytes(), &salt);
     let hash = hash.map_err(|why| why.to_string())?;
     PasswordHash::new(&hash.to_string()).map_err(|why| why.to_string())
@@ -21,7 +21,7 @@ pub(super) fn hash(password: &str, salt: [u8; 16]) -> Result<PasswordHash, Strin
 
 /// Returns whether `password` matches `hash`. Without a hash, takes equally long and returns
 /// `false`.
-pub(super) fn verify(password: &str, hash: Option<&PasswordHash>) -> bool {
+pub(crate) fn verify(password: &str, hash: Option<&PasswordHash>) -> bool {
     let hash = hash.map_or(DUMMY_HASH, PasswordHash::as_str);
     Argon2::default().verify_password(password.as_bytes(), hash).is_ok()
 }
