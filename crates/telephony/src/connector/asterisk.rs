@@ -290,6 +290,7 @@ impl Connector {
             }
             Event::ChannelDtmfReceived { channel, digit, duration_ms, timestamp } => {
                 if !self.asterisk.remember_key([channel.id.clone(), digit.clone(), timestamp])
+                    || self.on_pin_key(&channel.id, &digit)
                     || self.on_transfer_key(&channel, &digit)
                 {
                     return Ok(());

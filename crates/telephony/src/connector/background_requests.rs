@@ -110,6 +110,8 @@ pub(super) enum BackgroundResult {
     /// An agent's request, made by dialling a feature code on `phone`. `line` is the channel on
     /// which to confirm the request, if any.
     FeatureCode { agent: String, phone: String, line: Option<String>, request: KeypadRequest },
+    /// A step of a login by phone.
+    Login(super::inbound::LoginEvent),
     /// Whether the feature code that an agent dialled on the channel `line` succeeded.
     FeatureCodeOutcome { line: String, succeeded: bool },
     /// This site's agents that the cluster considers busy with a non-ACD call (one that it did not
@@ -147,6 +149,8 @@ pub(super) enum BackgroundResult {
     Picker { contact: String, line: String, agent: Option<String> },
     /// The feature code on the channel `line` has closed or reopened `queue`.
     QueueToggled { line: String, queue: String, is_closed: bool },
+    /// Whether Asterisk has the revision of the dial plan that this release needs.
+    DialPlanChecked { is_current: bool },
     /// The ids of the queues that are closed manually.
     ClosedQueues(Vec<String>),
     /// The trunk's capacity as the cluster has committed it, or `None` if the report failed.
@@ -270,6 +274,7 @@ impl Connector {
             BackgroundResult::FeatureCode { agent, phone, line, request } => {
                 self.execute_feature_code(&agent, phone, line, request)
             }
+            BackgroundResult::Login(event) => self.on_login_event(event),
             BackgroundResult::FeatureCodeOutcome { line, succeeded } => {
                 self.answer_feature_code(line, succeeded)
             }
@@ -301,6 +306,9 @@ impl Connector {
             }
             BackgroundResult::QueueToggled { line, queue, is_closed } => {
                 self.on_queue_toggled(line, &queue, is_closed)
+            }
+            BackgroundResult::DialPlanChecked { is_current } => {
+                self.on_dial_plan_checked(is_current)
             }
             BackgroundResult::ClosedQueues(closed) => self.on_closed_queues(&closed),
         }

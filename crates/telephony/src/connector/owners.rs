@@ -3,6 +3,7 @@
 use std::collections::{HashMap, HashSet};
 
 use super::external_pairs::ChannelPairs;
+use super::inbound::PinEntries;
 use super::recording_playback::PlaybackChannels;
 
 /// Maps the id of each Asterisk channel and playback to the contact id of the call that owns it.
@@ -37,6 +38,7 @@ pub(super) struct UnownedChannels {
     /// The ids of the channels with an agent's request in progress. The request is a dialled
     /// feature code or an outbound number.
     pub feature_codes: HashSet<String>,
+    pub pin_entries: PinEntries,
     pub playbacks: PlaybackChannels,
     pub pairs: ChannelPairs,
 }

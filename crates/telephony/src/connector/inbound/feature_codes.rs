@@ -8,6 +8,7 @@ use proto::stored::v1::agent_command::{Command, NotReady};
 use proto::stored::v1::contact_command::{Command as ContactCommand, RecordCsat, RecordSurvey};
 use tokio::time::{Instant, timeout};
 
+use super::pin_entry::{LoginEvent, PhoneLogin};
 use crate::ari::cause::BUSY;
 use crate::ari::{Channel, Request};
 use crate::cluster::directory::{Directory, LoginKind};
@@ -95,7 +96,7 @@ impl Connector {
         let own = Some(key).filter(|own| is_ready && !own.is_empty());
         let (cluster, line) = (self.cluster.clone(), channel.id.clone());
         let site = self.context.config.site.as_str().to_owned();
-        let is_here = self.phones.agents.agent_at(&phone).is_some();
+        let local_agent = self.phones.agents.agent_at(&phone).map(str::to_owned);
         let occupant = self.agent_of(&phone);
         let found = async move {
             let directory = &cluster.directory;
@@ -107,7 +108,7 @@ impl Connector {
                 .inspect_err(|error| tracing::warn!(%error, "failed to look up the phone's agent"));
             let (agent, request) = (agent.ok()??, request.resolve(directory).await?);
             if let KeypadRequest::Break(reason) = &request
-                && !is_here
+                && local_agent.is_none()
             {
                 // A break keeps an open desktop session. Only logging in on the phone alone
                 // replaces it.
@@ -127,6 +128,11 @@ impl Connector {
                     });
                 }
             }
+            let may_log_in = matches!(request, KeypadRequest::Ready | KeypadRequest::Break(_));
+            if may_log_in && local_agent.as_ref() != Some(&agent) {
+                let login = PhoneLogin { agent, phone, line, request, prompts: 0 };
+                return Some(BackgroundResult::Login(LoginEvent::Requested(login)));
+            }
             Some(BackgroundResult::FeatureCode { agent, phone, line: Some(line), request })
         };
         let refused =
@@ -137,7 +143,7 @@ impl Connector {
         });
     }
 
-    /// Executes a feature code once the agent is known.
+    /// Executes a feature code once the agent is known, and may use the phone.
     pub(in crate::connector) fn execute_feature_code(
         &mut self,
         agent: &str,

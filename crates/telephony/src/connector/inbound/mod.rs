@@ -5,5 +5,7 @@ mod arrivals;
 mod cluster_events;
 mod dial;
 mod feature_codes;
+mod pin_entry;
 
 pub(super) use arrivals::contact_id_of;
+pub(super) use pin_entry::{LoginEvent, PinEntries};

@@ -1,11 +1,10 @@
 //! Hot desking: agents at other phones, and phones whose owners work elsewhere.
 
-use std::time::Duration;
-
 use phone_lab::{Asterisk, Config, with_asterisk};
 use proto::api::v1::desktop_request::{Ready, Request, UsePhone};
 use proto::stored::v1 as stored;
 
+use crate::phones::agents::access::{PIN, hot_desk_as_dora, set_pin, with_pin_prompts};
 use crate::phones::agents::desktop::TestDesktop;
 use crate::phones::fixture::PhoneFixture;
 use crate::phones::kyiv_config;
@@ -54,11 +53,12 @@ fn without_feature_code() -> Config {
 fn hot_desk_agent_logs_in_dials_out_and_transfers() {
     with_asterisk(async || {
         let centre = PhoneFixture::bootstrap_with("free-desk", GUEST_AGENT_CONFIG);
-        let kyiv = Asterisk::start(without_feature_code());
+        let kyiv = Asterisk::start(with_pin_prompts(without_feature_code()));
         let _connector = centre.start_connector("kyiv", &kyiv);
         let (ann, vira, borys) = (kyiv.caller("ann"), kyiv.phone("vira"), kyiv.phone("borys"));
         assert_eq!(vira.call("*44999").until_ended().await.code, 486, "no agent has this phone");
-        assert_eq!(vira.call("*44204").until_ended().await.code, 0);
+        set_pin(&centre, "dora");
+        hot_desk_as_dora(&vira, &[PIN]).await;
         centre.wait_until_ready("dora");
         centre.wait_for_presence("vira", "offline");
 
@@ -101,21 +101,22 @@ fn hot_desk_agent_logs_in_dials_out_and_transfers() {
 }
 
 #[test]
-fn hot_desking_without_password_allows_any_login() {
+fn visiting_agent_takes_over_phone_and_desktop_session() {
     with_asterisk(async || {
         // Dora is visiting from Lviv, where her own phone is.
         let at_lviv = "home_site = \"lviv\"\nphone = \"204\"";
         let visits = GUEST_AGENT_CONFIG.replace("home_site = \"kyiv\"\nphone = \"204\"", at_lviv);
         assert!(visits.contains(at_lviv));
-        let centre = PhoneFixture::bootstrap_with("no-password", &visits);
-        let kyiv = Asterisk::start(kyiv_config());
+        let centre = PhoneFixture::bootstrap_with("visitor", &visits);
+        let kyiv = Asterisk::start(with_pin_prompts(kyiv_config()));
         let _connector = centre.start_connector("kyiv", &kyiv);
         let (ann, vira) = (kyiv.caller("ann"), kyiv.phone("vira"));
         assert_eq!(vira.call("*45").until_ended().await.code, 0);
         centre.wait_until_ready("vira");
         // A login at Vira's phone takes over Dora's desktop session.
         let _at_dora = TestDesktop::log_in(&centre, "dora").await;
-        assert_eq!(vira.call("*44204").until_ended().await.code, 0);
+        set_pin(&centre, "dora");
+        hot_desk_as_dora(&vira, &[PIN]).await;
         centre.wait_for_presence("vira", "offline");
         let call = ann.call("600");
         let rings = vira.next_incoming_call().await;
@@ -176,46 +177,5 @@ fn desktop_agent_takes_calls_at_hot_desk_and_home() {
         at_borys.accept().await;
         borys.next_incoming_call().await.answer();
         next.until_hears("borys").await;
-    });
-}
-
-/// Returns an Asterisk configuration that requires a password for hot desking, as in the sample
-/// dial plan.
-fn with_passwords() -> Config {
-    const HOT_DESK_EXTENSION: &str = "exten => _*44X.,1,";
-    const PASSWORD_STEPS: &str = "Answer()\n same => n,VMAuthenticate(${EXTEN:3},s)\n same => n,";
-    let with_password = format!("{HOT_DESK_EXTENSION}{PASSWORD_STEPS}");
-    let config = kyiv_config().substitute("extensions.conf", HOT_DESK_EXTENSION, &with_password);
-    let config = config.append("modules.conf", "load = app_voicemail.so");
-    let config = config.append("voicemail.conf", "[general]\n[default]\n204 => 1234,Dora");
-    let long_enough = Duration::from_secs(1);
-    config.prompt("vm-password", long_enough).prompt("vm-incorrect", long_enough)
-}
-
-#[test]
-fn hot_desking_requires_configured_password() {
-    with_asterisk(async || {
-        let centre = PhoneFixture::bootstrap_with("passwords", GUEST_AGENT_CONFIG);
-        let kyiv = Asterisk::start(with_passwords());
-        let _connector = centre.start_connector("kyiv", &kyiv);
-        let vira = kyiv.phone("vira");
-        assert_eq!(vira.call("*45").until_ended().await.code, 0);
-        centre.wait_until_ready("vira");
-        let login_call = vira.call("*44204");
-        for _ in 0..3 {
-            login_call.until_hears("vm-password").await;
-            login_call.send_dtmf("0#");
-            login_call.until_hears("vm-incorrect").await;
-        }
-        login_call.until_ended().await;
-        centre.wait_for_presence("dora", "offline");
-        centre.wait_until_ready("vira");
-
-        let login_call = vira.call("*44204");
-        login_call.until_hears("vm-password").await;
-        login_call.send_dtmf("1234#");
-        login_call.until_ended().await;
-        centre.wait_until_ready("dora");
-        centre.wait_for_presence("vira", "offline");
     });
 }

@@ -1,5 +1,6 @@
 //! Agents' and supervisors' phones and desktops.
 
+mod access;
 mod busy_phones;
 mod dead_phones;
 pub mod desktop;
