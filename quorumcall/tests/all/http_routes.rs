@@ -76,6 +76,9 @@ const EXPECTED_ROLES: &str = "
     POST   /v1/agents/{agent}/state
     POST   /v1/agents/{agent}/move
     POST   /v1/agents/{agent}/move-back
+    GET    /v1/agents/{agent}/pin
+    POST   /v1/agents/{agent}/set-pin
+    POST   /v1/agents/{agent}/clear-pin
     GET    /v1/sites                       viewer supervisor operator admin gateway wallboard
     GET    /v1/sites/{site}                viewer supervisor operator admin gateway wallboard
     GET    /v1/reports/queues              viewer supervisor operator admin gateway
@@ -148,6 +151,7 @@ const EXPECTED_ROLES: &str = "
     POST   /v1/admin/accounts/{principal}/invite
     POST   /v1/admin/accounts/{principal}/deactivate
     POST   /v1/admin/accounts/{principal}/reactivate
+    POST   /v1/admin/accounts/{principal}/unbind
     POST   /v1/admin/accounts/{principal}/keys
     POST   /v1/admin/accounts/{principal}/revoke-key
     POST   /v1/admin/wallboard-keys
@@ -156,6 +160,7 @@ const EXPECTED_ROLES: &str = "
     GET    /v1/admin/audit                 viewer supervisor operator admin
     GET    /v1/admin/audit/{action}/undo
     POST   /v1/admin/audit/{action}/undo
+    POST   /v1/admin/customer-exports
     GET    /v1/admin/erasures
     POST   /v1/admin/erasures
     POST   /v1/admin/erasures/preview

@@ -9,6 +9,7 @@ const NAMED = new Set(
   script-put script-delete
   flow-put flow-delete prompt-upload prompt-delete prompt-record prompt-play prompt-emergency
   disposition-put disposition-delete settings-put site-put site-drain site-cancel-drain
+  identity-bind identity-unbind
   identity-invite identity-delete-password identity-revoke identity-issue identity-key-add
   identity-key-revoke choose-a-password sign-in sign-out webhook-add webhook-remove contact-show
   contact-move contact-remove contact-export customer-show customer-export customer-erase
@@ -20,6 +21,7 @@ const NAMED = new Set(
   campaign-end campaign-delete campaign-export dnc-add dnc-remove dnc-import dnc-delete inbox-delete message-release
   conversation-whisper conversation-assign conversation-close customer-block customer-unblock customer-name
   customer-link customer-unlink
+  agent-set-pin agent-clear-pin correct-pin incorrect-pin
   channel-put channel-delete channel-set-secret gateway-enrol
   score-card-put score-card-delete quality-policy-put quality-policy-delete review-open review-score
   review-dispute review-resolve review-close recording-download recording-transcript recording-search`.split(/\s+/),

@@ -110,11 +110,14 @@ function accountMenu(user) {
   const canCreateWallboard = user.roles.includes('admin') && location.pathname !== '/'
   const createWallboard = () => import('../screens/wall/create.js').then(module => module.createWallboard(), toastError)
   const changePassword = () => import('./password.js').then(module => module.changePassword(user.person), toastError)
+  const changePin = () =>
+    import('./phone-pin.js').then(module => module.changePin(user.person, user.name)).catch(toastError)
   return [
     {title: user.name},
     ...screenItems,
     canCreateWallboard && {label: t('wallboard-create'), icon: 'screen', run: createWallboard},
     !user.renewed && {label: t('password-change'), icon: 'lock', run: changePassword},
+    user.agent && {label: t('account-pin'), icon: 'phone', run: changePin},
     {label: t('shortcuts-title'), icon: 'help', run: showHelp},
     '-',
     {title: t('account-language')},

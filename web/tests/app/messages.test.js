@@ -14,6 +14,7 @@ const variablesOf = message =>
 /** The message files of modules that do not rely on a route's, by a part of the modules' paths. */
 const OWN_MESSAGES = {
   'components/mapping.js': ['mapping'],
+  'core/phone-pin.js': ['pin'],
   softphone: ['softphone'],
   'components/recording/': ['recording'],
   'components/script/': ['script'],

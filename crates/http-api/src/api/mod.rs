@@ -15,6 +15,7 @@ mod incidents;
 mod messages;
 mod open_period;
 mod outbound;
+mod phone_pins;
 mod planning;
 mod prompts;
 mod quality;
@@ -59,6 +60,7 @@ pub(crate) fn routes() -> impl Iterator<Item = Route> {
         incidents::routes(),
         messages::routes(),
         outbound::routes(),
+        phone_pins::routes(),
         planning::routes(),
         prompts::routes(),
         quality::routes(),

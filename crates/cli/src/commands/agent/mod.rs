@@ -5,6 +5,7 @@ mod history;
 mod list;
 mod listen;
 mod moves;
+mod pin;
 mod selection;
 mod show;
 
@@ -19,6 +20,7 @@ use self::list::AgentList;
 use self::list::AgentListArgs;
 use self::listen::AgentListenArgs;
 use self::moves::AgentMoveArgs;
+use self::pin::AgentPinArgs;
 use self::show::AgentDetails;
 use self::show::AgentShowArgs;
 use crate::failure::{CommandOutput, Failure};
@@ -53,6 +55,10 @@ pub enum AgentVerb {
     /// Ring your phone to monitor an agent's call.
     #[command(visible_alias = "monitor")]
     Listen(AgentListenArgs),
+    /// Set an agent's hot-desking PIN, which is prompted for or read from standard input.
+    SetPin(AgentPinArgs),
+    /// Remove an agent's hot-desking PIN.
+    ClearPin(AgentPinArgs),
 }
 
 impl Noun for AgentVerb {
@@ -60,6 +66,7 @@ impl Noun for AgentVerb {
         match self {
             Self::List(_) | Self::Show(_) | Self::History(_) => Effect::Read,
             Self::Listen(_) => Effect::Change,
+            Self::SetPin(args) | Self::ClearPin(args) => Effect::for_dry_run(args.consent.dry_run),
             Self::Move(args) => Effect::for_dry_run(args.consent.dry_run),
             Self::NotReady(args) => Effect::for_dry_run(args.consent.dry_run),
             Self::Ready(args) | Self::LogOut(args) | Self::EndMove(args) => {
@@ -73,7 +80,7 @@ impl Noun for AgentVerb {
     }
 
     fn concerns_live_work(&self) -> bool {
-        !matches!(self, Self::History(_))
+        !matches!(self, Self::History(_) | Self::SetPin(_) | Self::ClearPin(_))
     }
 
     fn run(
@@ -87,6 +94,8 @@ impl Noun for AgentVerb {
             Self::Show(args) => print(&AgentDetails::read(options, args)?, options.output),
             Self::History(args) => history::run(options, args, terminal),
             Self::Listen(args) => listen::run(options, args),
+            Self::SetPin(args) => return pin::set(options, args, terminal),
+            Self::ClearPin(args) => return pin::clear(options, args, terminal),
             Self::Move(args) => return moves::run(options, args, terminal),
             Self::EndMove(args) => {
                 return actions::run(options, args, AgentAction::EndMove, terminal);

@@ -22,6 +22,7 @@ const EXPECTED_ACCESS: &str = "
     GET    /seat/ways                     everybody
     GET    /seat/oidc                     everybody
     GET    /seat/oidc/back                everybody
+    POST   /seat/oidc/bind                everybody
     POST   /seat/oidc/renew
     GET    /seat/oidc/leave               everybody
     POST   /seat/sign-out                 everybody
@@ -137,6 +138,8 @@ fn is_mocked(path: &str) -> bool {
         "/earlier-messages",
         "/quality",
         "/reviews",
+        "/pin",
+        "-pin",
     ];
     !unmocked.iter().any(|part| path.contains(part))
 }
@@ -163,6 +166,7 @@ async fn every_route_allows_exactly_its_intended_roles() {
             format!("{method} {}", path.replace("{incident}", "1").replace(['{', '}'], ""));
         let body = match path {
             "/seat/sign-in" => json!({ "name": "viewer", "password": PASSWORD }),
+            "/seat/oidc/bind" => json!({ "invitation": "qi_abc" }),
             "/seat/key" => json!({ "key": key("viewer") }),
             "/seat/acts" => json!({ "do": "ready" }),
             "/seat/softphone" => json!({ "do": "hang-up", "leg": "unknown" }),

@@ -1,0 +1,14 @@
+pin-title = Hot-desking PIN
+pin-purpose = The PIN logs the agent in at another desk’s phone. The agent’s own phone needs no PIN.
+pin-status-none = No PIN is set, so hot-desking is off.
+pin-status-set = Current PIN set: { $time }
+pin-status-locked = Locked after incorrect entries, until { $time }. A new PIN lifts the lock.
+pin-new = New PIN
+pin-hint = { $min } to { $max } digits
+pin-repeat = Repeat the PIN
+pin-invalid = Enter { $min } to { $max } digits. Avoid sequences and repetitions, such as 123456 or 121212.
+pin-mismatch = The PINs do not match.
+pin-save = Set PIN
+pin-saved = PIN set
+pin-remove = Remove PIN
+pin-removed = PIN removed
