@@ -47,6 +47,7 @@ pub mod drills;
 pub mod elevations;
 pub mod incidents;
 pub mod ivr;
+pub mod phone_access;
 pub mod prompts;
 pub mod quality;
 pub mod restores;
@@ -122,8 +123,8 @@ registry::features! {
             /// A command that issues a credential without an administrator. Sent by nodes.
             Credential(CredentialCommand),
         shares: Duty(OperationsCommand::{SignIn, SignOut, SetPassword}),
-        shares: Identity(IdentityCommand::{Invite, DeletePassword, Vouch}),
-        items: [SignInSession = 24, Password = 25, Invitation = 26, Voucher = 28],
+        shares: Identity(IdentityCommand::{Invite, DeletePassword, UnbindSso, Vouch}),
+        items: [SignInSession = 24, Password = 25, Invitation = 26, Voucher = 28, SsoBinding = 115],
     }
     webhooks::Webhooks {
         shares: Config(ConfigCommand::{PutWebhook, DeleteWebhook, ReportWebhook}),
@@ -264,6 +265,12 @@ registry::features! {
             /// A chat widget, mailbox, Telegram bot or dialled number.
             ChannelConfig,
         ],
+    }
+    phone_access::PhoneAccess {
+        commands:
+            /// A command about an agent's PIN. Sent by agents, admins and nodes.
+            PhonePin(PhonePinCommand),
+        items: [PhonePin = 120],
     }
 }
 

@@ -3705,6 +3705,9 @@ pub struct GetRulesResponse {
     /// retention.
     #[prost(bool, tag = "14")]
     pub is_recording_retention_suspended: bool,
+    /// The settings' `allowed_prefixes`.
+    #[prost(string, repeated, tag = "15")]
+    pub allowed_prefixes: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
 /// Nested message and enum types in `GetRulesResponse`.
 pub mod get_rules_response {
@@ -5961,6 +5964,20 @@ pub struct UploadAdditionResponse {
     #[prost(uint32, tag = "2")]
     pub known_rows: u32,
 }
+/// The numbers of customers who refuse marketing calls.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct RefuseNumbersRequest {
+    /// The digits of each number in E.164; at most 250,000.
+    #[prost(fixed64, repeated, tag = "1")]
+    pub numbers: ::prost::alloc::vec::Vec<u64>,
+}
+/// The effect of refusals.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct RefuseNumbersResponse {
+    /// The number of stored rows that were stopped.
+    #[prost(uint32, tag = "1")]
+    pub rows: u32,
+}
 /// What a campaign is doing, or why it is not dialling.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
 #[repr(i32)]
@@ -6210,6 +6227,19 @@ pub mod campaigns_client {
             let request = crate::rpc::encode_request(request.into_request());
             crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
+        /// Stops the rows with these numbers in all campaigns that have not ended, whatever the caller's scope. `Upload` and
+        /// `UploadAddition` do the same for the refusals in rows without `consent_checked`.
+        pub async fn refuse(
+            &mut self,
+            request: impl tonic::IntoRequest<super::RefuseNumbersRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::RefuseNumbersResponse>,
+            tonic::Status,
+        > {
+            let path = "/quorumcall.api.v1.Campaigns/Refuse";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
+        }
         /// Creates a callback. The number may be in national format, with separators.
         pub async fn request_callback(
             &mut self,
@@ -6313,6 +6343,15 @@ pub mod campaigns_server {
             tonic::Response<super::UploadAdditionResponse>,
             tonic::Status,
         >;
+        /// Stops the rows with these numbers in all campaigns that have not ended, whatever the caller's scope. `Upload` and
+        /// `UploadAddition` do the same for the refusals in rows without `consent_checked`.
+        async fn refuse(
+            &self,
+            request: tonic::Request<super::RefuseNumbersRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::RefuseNumbersResponse>,
+            tonic::Status,
+        >;
         /// Creates a callback. The number may be in national format, with separators.
         async fn request_callback(
             &self,
@@ -6414,6 +6453,7 @@ pub mod campaigns_server {
                 "/quorumcall.api.v1.Campaigns/ReportMachine" => crate::rpc::dispatch!(self, <T as Campaigns>::report_machine, req),
                 "/quorumcall.api.v1.Campaigns/ReportTrunk" => crate::rpc::dispatch!(self, <T as Campaigns>::report_trunk, req),
                 "/quorumcall.api.v1.Campaigns/UploadAddition" => crate::rpc::dispatch!(self, <T as Campaigns>::upload_addition, req),
+                "/quorumcall.api.v1.Campaigns/Refuse" => crate::rpc::dispatch!(self, <T as Campaigns>::refuse, req),
                 "/quorumcall.api.v1.Campaigns/RequestCallback" => crate::rpc::dispatch!(self, <T as Campaigns>::request_callback, req),
                 "/quorumcall.api.v1.Campaigns/CancelCallback" => crate::rpc::dispatch!(self, <T as Campaigns>::cancel_callback, req),
                 _ => {
@@ -9082,6 +9122,77 @@ pub struct ReportExportSuccessRequest {}
 /// The acknowledgement of the report.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ReportExportSuccessResponse {}
+/// A request for the erasure times of customers.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct FindErasedRequest {
+    /// Up to 1,000 customer ids, as a contact's attributes have them.
+    #[prost(string, repeated, tag = "1")]
+    pub customers: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+}
+/// The erased customers among those requested.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct FindErasedResponse {
+    /// The time of the latest erasure by customer id, as requested. 0 for an erasure below feature level 6.
+    #[prost(btree_map = "string, uint64", tag = "1")]
+    pub erased_ms: ::prost::alloc::collections::BTreeMap<
+        ::prost::alloc::string::String,
+        u64,
+    >,
+}
+/// A request for one page of a customer's data.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct FindCustomerDataRequest {
+    /// Whether the response must reflect everything committed before the call.
+    #[prost(bool, tag = "1")]
+    pub linearizable: bool,
+    /// A phone number or customer id. Its other spellings and linked ids match too.
+    #[prost(string, tag = "2")]
+    pub customer: ::prost::alloc::string::String,
+    /// The cursor from the previous page's `next`.
+    #[prost(string, optional, tag = "3")]
+    pub after: ::core::option::Option<::prost::alloc::string::String>,
+}
+/// One page of a customer's data. A page covers one campaign.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct FindCustomerDataResponse {
+    /// The script answers of the customer's live contacts, by contact id. Only on the first page.
+    #[prost(btree_map = "string, message", tag = "1")]
+    pub scripts: ::prost::alloc::collections::BTreeMap<
+        ::prost::alloc::string::String,
+        super::super::stored::v1::ScriptProgress,
+    >,
+    /// The customer's rows.
+    #[prost(message, repeated, tag = "2")]
+    pub rows: ::prost::alloc::vec::Vec<find_customer_data_response::CampaignRow>,
+    /// Whether the customer has rows that are omitted, because the caller is no supervisor or admin.
+    #[prost(bool, tag = "3")]
+    pub rows_withheld: bool,
+    /// The cursor of the next page. Absent on the last page.
+    #[prost(string, optional, tag = "4")]
+    pub next: ::core::option::Option<::prost::alloc::string::String>,
+}
+/// Nested message and enum types in `FindCustomerDataResponse`.
+pub mod find_customer_data_response {
+    /// A row of a campaign's list.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct CampaignRow {
+        /// The campaign.
+        #[prost(string, tag = "1")]
+        pub campaign: ::prost::alloc::string::String,
+        /// The names of the row's values.
+        #[prost(string, repeated, tag = "2")]
+        pub columns: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+        /// Required.
+        #[prost(message, optional, tag = "3")]
+        pub row: ::core::option::Option<super::super::super::stored::v1::CallListRow>,
+        /// The latest result.
+        #[prost(enumeration = "super::super::super::stored::v1::RowResult", tag = "4")]
+        pub result: i32,
+        /// How often the number was dialled.
+        #[prost(uint32, tag = "5")]
+        pub attempts: u32,
+    }
+}
 /// Generated client implementations.
 pub mod exports_client {
     #![allow(
@@ -9189,6 +9300,31 @@ pub mod exports_client {
             let request = crate::rpc::encode_request(request.into_request());
             crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
+        /// Returns which of the given customers have been erased, so that a client can erase them from days that the cluster no
+        /// longer has. Always linearizable. The read is audited.
+        pub async fn find_erased(
+            &mut self,
+            request: impl tonic::IntoRequest<super::FindErasedRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::FindErasedResponse>,
+            tonic::Status,
+        > {
+            let path = "/quorumcall.api.v1.Exports/FindErased";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
+        }
+        /// Returns the data of a customer that is in no record: campaign rows, and live contacts' script answers. The read is audited.
+        pub async fn find_customer_data(
+            &mut self,
+            request: impl tonic::IntoRequest<super::FindCustomerDataRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::FindCustomerDataResponse>,
+            tonic::Status,
+        > {
+            let path = "/quorumcall.api.v1.Exports/FindCustomerData";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
+        }
     }
 }
 /// Generated server implementations.
@@ -9219,6 +9355,23 @@ pub mod exports_server {
             request: tonic::Request<super::ReportExportSuccessRequest>,
         ) -> std::result::Result<
             tonic::Response<super::ReportExportSuccessResponse>,
+            tonic::Status,
+        >;
+        /// Returns which of the given customers have been erased, so that a client can erase them from days that the cluster no
+        /// longer has. Always linearizable. The read is audited.
+        async fn find_erased(
+            &self,
+            request: tonic::Request<super::FindErasedRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::FindErasedResponse>,
+            tonic::Status,
+        >;
+        /// Returns the data of a customer that is in no record: campaign rows, and live contacts' script answers. The read is audited.
+        async fn find_customer_data(
+            &self,
+            request: tonic::Request<super::FindCustomerDataRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::FindCustomerDataResponse>,
             tonic::Status,
         >;
     }
@@ -9302,6 +9455,8 @@ pub mod exports_server {
             match req.uri().path() {
                 "/quorumcall.api.v1.Exports/ListDayDigests" => crate::rpc::dispatch!(self, <T as Exports>::list_day_digests, req),
                 "/quorumcall.api.v1.Exports/ReportSuccess" => crate::rpc::dispatch!(self, <T as Exports>::report_success, req),
+                "/quorumcall.api.v1.Exports/FindErased" => crate::rpc::dispatch!(self, <T as Exports>::find_erased, req),
+                "/quorumcall.api.v1.Exports/FindCustomerData" => crate::rpc::dispatch!(self, <T as Exports>::find_customer_data, req),
                 _ => {
                     Box::pin(async move {
                         let mut response = http::Response::new(
@@ -9486,6 +9641,9 @@ pub struct IdentityRow {
     /// Whether the principal is active although all its certificates are revoked.
     #[prost(bool, tag = "13")]
     pub reactivated: bool,
+    /// The SSO identity that can sign in as this principal. Absent if there is none.
+    #[prost(message, optional, tag = "115")]
+    pub sso_binding: ::core::option::Option<super::super::stored::v1::SsoBinding>,
 }
 /// A sign-in session, for example over SSH.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -13061,7 +13219,7 @@ pub struct RecordedMessage {
     /// The message's position among all messages, which is the same on every node. Later messages have greater cursors.
     #[prost(string, tag = "7")]
     pub cursor: ::prost::alloc::string::String,
-    /// The delivery status. Only `List` sets it.
+    /// The delivery status. `List`, `ListEarlier` and, since release 0.2.0, `GetThread` set it.
     #[prost(enumeration = "recorded_message::Delivery", tag = "8")]
     pub delivery: i32,
     /// Why the delivery failed.
@@ -14117,6 +14275,418 @@ pub mod messages_server {
     /// Generated gRPC service name
     pub const SERVICE_NAME: &str = "quorumcall.api.v1.Messages";
     impl<T> tonic::server::NamedService for MessagesServer<T> {
+        const NAME: &'static str = SERVICE_NAME;
+    }
+}
+/// A request for the status of a PIN.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct GetPhonePinRequest {
+    /// The agent's id.
+    #[prost(string, tag = "1")]
+    pub agent: ::prost::alloc::string::String,
+}
+/// The status of an agent's PIN.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct PhonePinStatus {
+    /// When the PIN was set: ms since 1970. Absent if the agent has none.
+    #[prost(uint64, optional, tag = "1")]
+    pub set_at_ms: ::core::option::Option<u64>,
+    /// The end of the lock after incorrect entries: ms since 1970. Absent if the PIN is not locked.
+    #[prost(uint64, optional, tag = "2")]
+    pub locked_until_ms: ::core::option::Option<u64>,
+}
+/// A request to set a PIN.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct SetPhonePinRequest {
+    /// Required.
+    #[prost(message, optional, tag = "1")]
+    pub request: ::core::option::Option<super::super::stored::v1::Request>,
+    /// The reason, 1-200 bytes. Absent if none was given.
+    #[prost(string, optional, tag = "2")]
+    pub reason: ::core::option::Option<::prost::alloc::string::String>,
+    /// The agent's id.
+    #[prost(string, tag = "3")]
+    pub agent: ::prost::alloc::string::String,
+    /// 6-12 digits.
+    #[prost(string, tag = "4")]
+    pub pin: ::prost::alloc::string::String,
+}
+/// A request to remove a PIN.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ClearPhonePinRequest {
+    /// Required.
+    #[prost(message, optional, tag = "1")]
+    pub request: ::core::option::Option<super::super::stored::v1::Request>,
+    /// The reason, 1-200 bytes. Absent if none was given.
+    #[prost(string, optional, tag = "2")]
+    pub reason: ::core::option::Option<::prost::alloc::string::String>,
+    /// The agent's id.
+    #[prost(string, tag = "3")]
+    pub agent: ::prost::alloc::string::String,
+}
+/// A phone's attempt to log in an agent.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct CheckPhoneLoginRequest {
+    /// The agent's id.
+    #[prost(string, tag = "1")]
+    pub agent: ::prost::alloc::string::String,
+    /// The phone that would receive the agent's calls. Required.
+    #[prost(message, optional, tag = "2")]
+    pub phone: ::core::option::Option<super::super::stored::v1::Phone>,
+    /// The digits that were entered. Absent until the verdict `PIN_REQUIRED` asks for them.
+    #[prost(string, optional, tag = "3")]
+    pub pin: ::core::option::Option<::prost::alloc::string::String>,
+}
+/// The decision on a phone's login.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct CheckPhoneLoginResponse {
+    /// Required.
+    #[prost(enumeration = "check_phone_login_response::Verdict", tag = "1")]
+    pub verdict: i32,
+}
+/// Nested message and enum types in `CheckPhoneLoginResponse`.
+pub mod check_phone_login_response {
+    /// Only `ALLOWED` permits the login.
+    #[derive(
+        Clone,
+        Copy,
+        Debug,
+        PartialEq,
+        Eq,
+        Hash,
+        PartialOrd,
+        Ord,
+        ::prost::Enumeration
+    )]
+    #[repr(i32)]
+    pub enum Verdict {
+        /// Not a verdict.
+        Unspecified = 0,
+        /// The phone is the agent's own, the PIN is correct, or the cluster is below feature level 7.
+        Allowed = 1,
+        /// The request must be repeated with the agent's PIN.
+        PinRequired = 2,
+        /// The PIN is incorrect.
+        PinIncorrect = 3,
+        /// The PIN is locked after incorrect entries.
+        PinLocked = 4,
+        /// The agent has no PIN.
+        NoPin = 5,
+        /// The agent is deactivated, or not on the roster.
+        Inactive = 6,
+    }
+    impl Verdict {
+        /// String value of the enum field names used in the ProtoBuf definition.
+        ///
+        /// The values are not transformed in any way and thus are considered stable
+        /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+        pub fn as_str_name(&self) -> &'static str {
+            match self {
+                Self::Unspecified => "VERDICT_UNSPECIFIED",
+                Self::Allowed => "VERDICT_ALLOWED",
+                Self::PinRequired => "VERDICT_PIN_REQUIRED",
+                Self::PinIncorrect => "VERDICT_PIN_INCORRECT",
+                Self::PinLocked => "VERDICT_PIN_LOCKED",
+                Self::NoPin => "VERDICT_NO_PIN",
+                Self::Inactive => "VERDICT_INACTIVE",
+            }
+        }
+        /// Creates an enum from field names used in the ProtoBuf definition.
+        pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+            match value {
+                "VERDICT_UNSPECIFIED" => Some(Self::Unspecified),
+                "VERDICT_ALLOWED" => Some(Self::Allowed),
+                "VERDICT_PIN_REQUIRED" => Some(Self::PinRequired),
+                "VERDICT_PIN_INCORRECT" => Some(Self::PinIncorrect),
+                "VERDICT_PIN_LOCKED" => Some(Self::PinLocked),
+                "VERDICT_NO_PIN" => Some(Self::NoPin),
+                "VERDICT_INACTIVE" => Some(Self::Inactive),
+                _ => None,
+            }
+        }
+    }
+}
+/// Generated client implementations.
+pub mod phone_pins_client {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+        clippy::double_must_use,
+    )]
+    use tonic::codegen::*;
+    use tonic::codegen::http::Uri;
+    /// Manages PINs, and decides which phone may log in an agent. Agents manage their own PIN, and admins any agent's.
+    #[derive(Debug, Clone)]
+    pub struct PhonePinsClient<T> {
+        inner: tonic::client::Grpc<T>,
+    }
+    impl<T> PhonePinsClient<T>
+    where
+        T: tonic::client::GrpcService<tonic::body::Body>,
+        T::Error: Into<StdError>,
+        T::ResponseBody: Body<Data = Bytes> + std::marker::Send + 'static,
+        <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
+    {
+        pub fn new(inner: T) -> Self {
+            let inner = tonic::client::Grpc::new(inner);
+            Self { inner }
+        }
+        pub fn with_origin(inner: T, origin: Uri) -> Self {
+            let inner = tonic::client::Grpc::with_origin(inner, origin);
+            Self { inner }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> PhonePinsClient<InterceptedService<T, F>>
+        where
+            F: tonic::service::Interceptor,
+            T::ResponseBody: Default,
+            T: tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+                Response = http::Response<
+                    <T as tonic::client::GrpcService<tonic::body::Body>>::ResponseBody,
+                >,
+            >,
+            <T as tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+            >>::Error: Into<StdError> + std::marker::Send + std::marker::Sync,
+        {
+            PhonePinsClient::new(InterceptedService::new(inner, interceptor))
+        }
+        /// Compress requests with the given encoding.
+        ///
+        /// This requires the server to support it otherwise it might respond with an
+        /// error.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.send_compressed(encoding);
+            self
+        }
+        /// Enable decompressing responses.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.accept_compressed(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_decoding_message_size(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_encoding_message_size(limit);
+            self
+        }
+        /// Returns whether an agent has a PIN. Operators may also call it.
+        pub async fn get(
+            &mut self,
+            request: impl tonic::IntoRequest<super::GetPhonePinRequest>,
+        ) -> std::result::Result<tonic::Response<super::PhonePinStatus>, tonic::Status> {
+            let path = "/quorumcall.api.v1.PhonePins/Get";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
+        }
+        /// Sets or replaces a PIN. Fails with INVALID_ARGUMENT if the PIN is malformed or easy to guess. Requires feature level 7.
+        pub async fn set(
+            &mut self,
+            request: impl tonic::IntoRequest<super::SetPhonePinRequest>,
+        ) -> std::result::Result<tonic::Response<super::Answer>, tonic::Status> {
+            let path = "/quorumcall.api.v1.PhonePins/Set";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
+        }
+        /// Removes a PIN. Requires feature level 7.
+        pub async fn clear(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ClearPhonePinRequest>,
+        ) -> std::result::Result<tonic::Response<super::Answer>, tonic::Status> {
+            let path = "/quorumcall.api.v1.PhonePins/Clear";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
+        }
+        /// Decides whether a phone may log in an agent. A connector calls it before it opens a session for a phone. Requires the
+        /// gateway role.
+        pub async fn check_login(
+            &mut self,
+            request: impl tonic::IntoRequest<super::CheckPhoneLoginRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::CheckPhoneLoginResponse>,
+            tonic::Status,
+        > {
+            let path = "/quorumcall.api.v1.PhonePins/CheckLogin";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
+        }
+    }
+}
+/// Generated server implementations.
+pub mod phone_pins_server {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+        clippy::double_must_use,
+    )]
+    use tonic::codegen::*;
+    /// Generated trait containing gRPC methods that should be implemented for use with PhonePinsServer.
+    #[async_trait]
+    pub trait PhonePins: std::marker::Send + std::marker::Sync + 'static {
+        /// Returns whether an agent has a PIN. Operators may also call it.
+        async fn get(
+            &self,
+            request: tonic::Request<super::GetPhonePinRequest>,
+        ) -> std::result::Result<tonic::Response<super::PhonePinStatus>, tonic::Status>;
+        /// Sets or replaces a PIN. Fails with INVALID_ARGUMENT if the PIN is malformed or easy to guess. Requires feature level 7.
+        async fn set(
+            &self,
+            request: tonic::Request<super::SetPhonePinRequest>,
+        ) -> std::result::Result<tonic::Response<super::Answer>, tonic::Status>;
+        /// Removes a PIN. Requires feature level 7.
+        async fn clear(
+            &self,
+            request: tonic::Request<super::ClearPhonePinRequest>,
+        ) -> std::result::Result<tonic::Response<super::Answer>, tonic::Status>;
+        /// Decides whether a phone may log in an agent. A connector calls it before it opens a session for a phone. Requires the
+        /// gateway role.
+        async fn check_login(
+            &self,
+            request: tonic::Request<super::CheckPhoneLoginRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::CheckPhoneLoginResponse>,
+            tonic::Status,
+        >;
+    }
+    /// Manages PINs, and decides which phone may log in an agent. Agents manage their own PIN, and admins any agent's.
+    #[derive(Debug)]
+    pub struct PhonePinsServer<T> {
+        inner: Arc<T>,
+        accept_compression_encodings: EnabledCompressionEncodings,
+        send_compression_encodings: EnabledCompressionEncodings,
+        max_decoding_message_size: Option<usize>,
+        max_encoding_message_size: Option<usize>,
+    }
+    impl<T> PhonePinsServer<T> {
+        pub fn new(inner: T) -> Self {
+            Self::from_arc(Arc::new(inner))
+        }
+        pub fn from_arc(inner: Arc<T>) -> Self {
+            Self {
+                inner,
+                accept_compression_encodings: Default::default(),
+                send_compression_encodings: Default::default(),
+                max_decoding_message_size: None,
+                max_encoding_message_size: None,
+            }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> InterceptedService<Self, F>
+        where
+            F: tonic::service::Interceptor,
+        {
+            InterceptedService::new(Self::new(inner), interceptor)
+        }
+        /// Enable decompressing requests with the given encoding.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.accept_compression_encodings.enable(encoding);
+            self
+        }
+        /// Compress responses with the given encoding, if the client supports it.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.send_compression_encodings.enable(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.max_decoding_message_size = Some(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.max_encoding_message_size = Some(limit);
+            self
+        }
+    }
+    impl<T, B> tonic::codegen::Service<http::Request<B>> for PhonePinsServer<T>
+    where
+        T: PhonePins,
+        B: Body + std::marker::Send + 'static,
+        B::Error: Into<StdError> + std::marker::Send + 'static,
+    {
+        type Response = http::Response<tonic::body::Body>;
+        type Error = std::convert::Infallible;
+        type Future = BoxFuture<Self::Response, Self::Error>;
+        fn poll_ready(
+            &mut self,
+            _cx: &mut Context<'_>,
+        ) -> Poll<std::result::Result<(), Self::Error>> {
+            Poll::Ready(Ok(()))
+        }
+        fn call(&mut self, req: http::Request<B>) -> Self::Future {
+            match req.uri().path() {
+                "/quorumcall.api.v1.PhonePins/Get" => crate::rpc::dispatch!(self, <T as PhonePins>::get, req),
+                "/quorumcall.api.v1.PhonePins/Set" => crate::rpc::dispatch!(self, <T as PhonePins>::set, req),
+                "/quorumcall.api.v1.PhonePins/Clear" => crate::rpc::dispatch!(self, <T as PhonePins>::clear, req),
+                "/quorumcall.api.v1.PhonePins/CheckLogin" => crate::rpc::dispatch!(self, <T as PhonePins>::check_login, req),
+                _ => {
+                    Box::pin(async move {
+                        let mut response = http::Response::new(
+                            tonic::body::Body::default(),
+                        );
+                        let headers = response.headers_mut();
+                        headers
+                            .insert(
+                                tonic::Status::GRPC_STATUS,
+                                (tonic::Code::Unimplemented as i32).into(),
+                            );
+                        headers
+                            .insert(
+                                http::header::CONTENT_TYPE,
+                                tonic::metadata::GRPC_CONTENT_TYPE,
+                            );
+                        Ok(response)
+                    })
+                }
+            }
+        }
+    }
+    impl<T> Clone for PhonePinsServer<T> {
+        fn clone(&self) -> Self {
+            let inner = self.inner.clone();
+            Self {
+                inner,
+                accept_compression_encodings: self.accept_compression_encodings,
+                send_compression_encodings: self.send_compression_encodings,
+                max_decoding_message_size: self.max_decoding_message_size,
+                max_encoding_message_size: self.max_encoding_message_size,
+            }
+        }
+    }
+    /// Generated gRPC service name
+    pub const SERVICE_NAME: &str = "quorumcall.api.v1.PhonePins";
+    impl<T> tonic::server::NamedService for PhonePinsServer<T> {
         const NAME: &'static str = SERVICE_NAME;
     }
 }
@@ -17105,6 +17675,10 @@ pub mod found_contacts {
         /// The time in conversation, including hold.
         #[prost(uint64, tag = "5")]
         pub duration_ms: u64,
+        /// The id to which another contact's customer can be linked. Absent if the customer is anonymous, or has only claimed
+        /// an address. Since release 0.2.0.
+        #[prost(string, optional, tag = "6")]
+        pub customer: ::core::option::Option<::prost::alloc::string::String>,
     }
 }
 /// A request for a queue's canned replies.
@@ -17587,6 +18161,16 @@ pub struct SubmitServiceHealthRequest {
     #[prost(message, optional, tag = "3")]
     pub command: ::core::option::Option<super::super::stored::v1::ServiceHealthCommand>,
 }
+/// A request for the secret that signs CRM lookups.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct GetLookupSecretRequest {}
+/// The secret that signs CRM lookups. It is derived from the cluster's CA key.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct LookupSecret {
+    /// `whsec_` followed by 32 bytes in base64, as in Standard Webhooks.
+    #[prost(string, tag = "1")]
+    pub secret: ::prost::alloc::string::String,
+}
 /// Generated client implementations.
 pub mod services_client {
     #![allow(
@@ -17703,6 +18287,15 @@ pub mod services_client {
             let request = crate::rpc::encode_request(request.into_request());
             crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
+        /// Returns the secret that signs CRM lookups. Requires the admin or gateway role, and does not accept API keys.
+        pub async fn get_lookup_secret(
+            &mut self,
+            request: impl tonic::IntoRequest<super::GetLookupSecretRequest>,
+        ) -> std::result::Result<tonic::Response<super::LookupSecret>, tonic::Status> {
+            let path = "/quorumcall.api.v1.Services/GetLookupSecret";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
+        }
     }
 }
 /// Generated server implementations.
@@ -17741,6 +18334,11 @@ pub mod services_server {
             &self,
             request: tonic::Request<super::SubmitServiceHealthRequest>,
         ) -> std::result::Result<tonic::Response<super::Answer>, tonic::Status>;
+        /// Returns the secret that signs CRM lookups. Requires the admin or gateway role, and does not accept API keys.
+        async fn get_lookup_secret(
+            &self,
+            request: tonic::Request<super::GetLookupSecretRequest>,
+        ) -> std::result::Result<tonic::Response<super::LookupSecret>, tonic::Status>;
     }
     /// Monitors gateways, PBXs, trunks, inboxes, CRMs, webhook receivers and transcription services.
     #[derive(Debug)]
@@ -17822,6 +18420,7 @@ pub mod services_server {
                 "/quorumcall.api.v1.Services/Report" => crate::rpc::dispatch!(self, <T as Services>::report, req),
                 "/quorumcall.api.v1.Services/List" => crate::rpc::dispatch!(self, <T as Services>::list, req),
                 "/quorumcall.api.v1.Services/Submit" => crate::rpc::dispatch!(self, <T as Services>::submit, req),
+                "/quorumcall.api.v1.Services/GetLookupSecret" => crate::rpc::dispatch!(self, <T as Services>::get_lookup_secret, req),
                 _ => {
                     Box::pin(async move {
                         let mut response = http::Response::new(
@@ -17938,6 +18537,13 @@ pub mod with_provider_request {
         /// The PKCE code verifier (RFC 7636): 43 to 128 letters and digits.
         #[prost(string, tag = "3")]
         pub verifier: ::prost::alloc::string::String,
+        /// Whether the sign-in will bind an account. The provider then authenticates the user again, even if the browser has a
+        /// session there. Requires feature level 7.
+        #[prost(bool, tag = "4")]
+        pub binds: bool,
+        /// Whether the provider must authenticate the user again, because its session in the browser outlived a sign-out.
+        #[prost(bool, tag = "5")]
+        pub reauthenticate: bool,
     }
     /// Completes a sign-in.
     #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -17958,6 +18564,10 @@ pub mod with_provider_request {
         /// The OAuth client secret. Absent if the client has none.
         #[prost(string, optional, tag = "5")]
         pub client_secret: ::core::option::Option<::prost::alloc::string::String>,
+        /// The secret of an invitation (`qi_…`), or of a password session (`qs_…`) that is at most 10 minutes old. The sign-in
+        /// consumes it, and binds its account to the user's SSO identity. Requires feature level 7.
+        #[prost(string, optional, tag = "6")]
+        pub proof: ::core::option::Option<::prost::alloc::string::String>,
     }
     /// Renews a session.
     #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -18241,8 +18851,8 @@ pub mod sign_in_client {
         /// Signs a user in through the OpenID provider. Called by gateways. The node connects to the
         /// provider with end-to-end TLS, tunnelled through the gateway because nodes may have no outbound
         /// access. Fails with UNAUTHENTICATED if the provider denies the sign-in, FAILED_PRECONDITION if
-        /// the user has no permissions or no provider is configured, and UNAVAILABLE if the provider does
-        /// not respond.
+        /// the user has no permissions, the account is not bound to the user or no provider is configured,
+        /// and UNAVAILABLE if the provider does not respond.
         pub async fn with_provider(
             &mut self,
             request: impl tonic::IntoStreamingRequest<
@@ -18339,8 +18949,8 @@ pub mod sign_in_server {
         /// Signs a user in through the OpenID provider. Called by gateways. The node connects to the
         /// provider with end-to-end TLS, tunnelled through the gateway because nodes may have no outbound
         /// access. Fails with UNAUTHENTICATED if the provider denies the sign-in, FAILED_PRECONDITION if
-        /// the user has no permissions or no provider is configured, and UNAVAILABLE if the provider does
-        /// not respond.
+        /// the user has no permissions, the account is not bound to the user or no provider is configured,
+        /// and UNAVAILABLE if the provider does not respond.
         async fn with_provider(
             &self,
             request: tonic::Request<tonic::Streaming<super::WithProviderRequest>>,
@@ -18545,6 +19155,9 @@ pub struct DeliverVoicemailRequest {
     /// 1 s to 3 min of 8 kHz mono 16-bit WAV with a 44-byte header.
     #[prost(bytes = "bytes", tag = "4")]
     pub wav: ::prost::bytes::Bytes,
+    /// How long ago the message was recorded. A message that predates its customer's erasure is acknowledged, and discarded.
+    #[prost(uint64, tag = "5")]
+    pub age_ms: u64,
 }
 /// A request for a voicemail's audio.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]

@@ -524,6 +524,26 @@ pub struct RelayServiceReportRequest {
 /// The acknowledgement of a relayed heartbeat.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct RelayServiceReportResponse {}
+/// Identifies the digits of a `SendDtmf` command.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ReadDtmfRequest {
+    /// The command's contact.
+    #[prost(string, tag = "1")]
+    pub contact: ::prost::alloc::string::String,
+    /// The command's id.
+    #[prost(uint64, tag = "2")]
+    pub id: u64,
+    /// The text that the log has in the place of the digits.
+    #[prost(string, tag = "3")]
+    pub ticket: ::prost::alloc::string::String,
+}
+/// The digits of a `SendDtmf` command.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ReadDtmfResponse {
+    /// Absent if they have expired, or the node has restarted.
+    #[prost(string, optional, tag = "1")]
+    pub digits: ::core::option::Option<::prost::alloc::string::String>,
+}
 /// Generated client implementations.
 pub mod peer_client {
     #![allow(
@@ -860,6 +880,18 @@ pub mod peer_client {
             let request = crate::rpc::encode_request(request.into_request());
             crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
+        /// Returns keypad digits that this node, as the leader, kept out of the log. Since feature level 7.
+        pub async fn read_dtmf(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ReadDtmfRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ReadDtmfResponse>,
+            tonic::Status,
+        > {
+            let path = "/quorumcall.peer.v1.Peer/ReadDtmf";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
+        }
         /// Returns the members known to this node, for a node whose log is behind.
         pub async fn members(
             &mut self,
@@ -1075,6 +1107,14 @@ pub mod peer_server {
             request: tonic::Request<super::RelayServiceReportRequest>,
         ) -> std::result::Result<
             tonic::Response<super::RelayServiceReportResponse>,
+            tonic::Status,
+        >;
+        /// Returns keypad digits that this node, as the leader, kept out of the log. Since feature level 7.
+        async fn read_dtmf(
+            &self,
+            request: tonic::Request<super::ReadDtmfRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ReadDtmfResponse>,
             tonic::Status,
         >;
         /// Returns the members known to this node, for a node whose log is behind.
@@ -1481,6 +1521,7 @@ pub mod peer_server {
                 "/quorumcall.peer.v1.Peer/RaiseVersion" => crate::rpc::dispatch!(self, <T as Peer>::raise_version, req),
                 "/quorumcall.peer.v1.Peer/Probe" => crate::rpc::dispatch!(self, <T as Peer>::probe, req),
                 "/quorumcall.peer.v1.Peer/RelayServiceReport" => crate::rpc::dispatch!(self, <T as Peer>::relay_service_report, req),
+                "/quorumcall.peer.v1.Peer/ReadDtmf" => crate::rpc::dispatch!(self, <T as Peer>::read_dtmf, req),
                 "/quorumcall.peer.v1.Peer/Members" => crate::rpc::dispatch!(self, <T as Peer>::members, req),
                 "/quorumcall.peer.v1.Peer/FetchAuthority" => crate::rpc::dispatch!(self, <T as Peer>::fetch_authority, req),
                 "/quorumcall.peer.v1.Peer/Renew" => crate::rpc::dispatch!(self, <T as Peer>::renew, req),

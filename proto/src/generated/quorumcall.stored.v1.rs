@@ -1243,6 +1243,10 @@ pub struct SettingsOptions {
     /// Absent if campaigns' calls to one number are not limited. Since feature level 6.
     #[prost(message, optional, tag = "8")]
     pub frequency_limit: ::core::option::Option<FrequencyLimit>,
+    /// Up to 256 prefixes of numbers that may be dialled although they are premium-rate, impossible or incomplete. Each has 1-15
+    /// digits, with an optional `+`. Since feature level 7.
+    #[prost(string, repeated, tag = "9")]
+    pub allowed_prefixes: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
 /// Scheduled drills.
 #[derive(Eq, Hash)]
@@ -4513,7 +4517,7 @@ pub enum RecordingState {
     Off = 1,
     /// Being recorded.
     On = 2,
-    /// Not recorded until the agent resumes recording or transfers the call.
+    /// Not recorded until an agent resumes recording.
     Paused = 3,
 }
 impl RecordingState {
@@ -8576,7 +8580,7 @@ pub struct CampaignCommand {
     /// Required.
     #[prost(
         oneof = "campaign_command::Command",
-        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17"
+        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18"
     )]
     pub command: ::core::option::Option<campaign_command::Command>,
 }
@@ -8611,7 +8615,7 @@ pub mod campaign_command {
         #[prost(uint64, optional, tag = "3")]
         pub revision: ::core::option::Option<u64>,
     }
-    /// Pauses, resumes or ends a campaign. Calls in progress continue.
+    /// Pauses, resumes or ends a campaign. Calls in progress continue; from feature level 7, open previews are withdrawn.
     #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
     pub struct SetStatus {
         /// The campaign.
@@ -8782,6 +8786,20 @@ pub mod campaign_command {
         #[prost(message, optional, tag = "1")]
         pub capacity: ::core::option::Option<super::TrunkCapacity>,
     }
+    /// Closes the rows of customers who refuse calls, and withdraws their pending calls. Sent by `Campaigns.Refuse`.
+    /// Since feature level 7.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct Refuse {
+        /// The campaign.
+        #[prost(string, tag = "1")]
+        pub campaign: ::prost::alloc::string::String,
+        /// The campaign's `created_index`, which distinguishes it from a later campaign with the same id.
+        #[prost(uint64, tag = "2")]
+        pub created_index: u64,
+        /// The rows' indexes; at most 10,000.
+        #[prost(uint32, repeated, tag = "3")]
+        pub rows: ::prost::alloc::vec::Vec<u32>,
+    }
     /// Required.
     #[derive(Clone, PartialEq, ::prost::Oneof)]
     pub enum Command {
@@ -8819,6 +8837,8 @@ pub mod campaign_command {
         ReportMachine(ReportMachine),
         #[prost(message, tag = "17")]
         ReportTrunk(ReportTrunk),
+        #[prost(message, tag = "18")]
+        Refuse(Refuse),
     }
 }
 /// How an unanswered call ended.
@@ -8879,7 +8899,7 @@ pub struct DialSuspension {
     #[prost(message, optional, tag = "3")]
     pub cause: ::core::option::Option<DialCause>,
 }
-/// A campaign's settings. No field has an implicit default.
+/// A campaign's settings.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct CampaignSettings {
     /// The queue whose agents make the calls. It needs the voice channel.
@@ -8891,7 +8911,7 @@ pub struct CampaignSettings {
     /// Required.
     #[prost(enumeration = "DialMode", tag = "3")]
     pub mode: i32,
-    /// The IANA time zone of the campaign's calendar day, and of rows without their own.
+    /// The IANA time zone of the campaign's calendar day, and of rows whose time zone is unknown.
     #[prost(string, tag = "4")]
     pub time_zone: ::prost::alloc::string::String,
     /// The calling days, from 1 (Monday) to 7, ascending.
@@ -8946,6 +8966,7 @@ pub struct CampaignSettings {
     #[prost(string, repeated, tag = "20")]
     pub retry_dispositions: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
     /// The key with which the customer of an abandoned call opts out of marketing calls. Since feature level 6.
+    /// From feature level 7, the default is 9, and `off` disables the key.
     #[prost(string, optional, tag = "21")]
     pub opt_out_key: ::core::option::Option<::prost::alloc::string::String>,
     /// Enables answering-machine detection: of 1,000 detected machines, 1 to 500 count as abandoned people. Since feature level 6.
@@ -8965,6 +8986,10 @@ pub struct CallListRows {
     /// Release 0.1.5 ignores and drops this field.
     #[prost(bool, tag = "3")]
     pub consent_checked: bool,
+    /// Whether the importer has also left out the empty and unknown values of yes/no columns. Otherwise the dialler does not
+    /// call those rows. Release 0.1.6 ignores and drops this field.
+    #[prost(bool, tag = "4")]
+    pub answers_checked: bool,
 }
 /// A customer to call.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -8972,7 +8997,7 @@ pub struct CallListRow {
     /// The number in E.164. Empty if the customer was erased.
     #[prost(string, tag = "1")]
     pub number: ::prost::alloc::string::String,
-    /// The IANA time zone. Empty for the campaign's.
+    /// The IANA time zone. Empty for the number's time zones.
     #[prost(string, tag = "2")]
     pub time_zone: ::prost::alloc::string::String,
     /// One value per column.
@@ -9129,6 +9154,9 @@ pub struct CampaignCall {
     /// When the contact closed.
     #[prost(uint64, optional, tag = "7")]
     pub closed_ms: ::core::option::Option<u64>,
+    /// Whether the customer's refusal was imported during the attempt. Since feature level 7.
+    #[prost(bool, tag = "8")]
+    pub is_refused: bool,
 }
 /// State that all campaigns share.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -9191,6 +9219,9 @@ pub struct RecentAttempts {
     /// Ascending. The hash's highest 36 bits, then the minutes since 1970 (28 bits).
     #[prost(fixed64, repeated, tag = "2")]
     pub attempts: ::prost::alloc::vec::Vec<u64>,
+    /// If set, the item holds this campaign's dialled rows, with each row's index in place of the minutes. Since feature level 7.
+    #[prost(string, tag = "3")]
+    pub campaign: ::prost::alloc::string::String,
 }
 /// The probable origin of a call's rejection.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
@@ -9314,7 +9345,7 @@ pub enum RowResult {
     Pending = 1,
     /// A call is in progress.
     InProgress = 2,
-    /// The customer talked to an agent. Final.
+    /// The customer talked to an agent, in an attempt or by calling back. Final.
     Reached = 3,
     /// Reached, with one of the campaign's conversion dispositions. Final.
     Converted = 4,
@@ -9674,7 +9705,7 @@ pub mod conversation_command {
         /// The contact, of any channel.
         #[prost(string, tag = "1")]
         pub contact: ::prost::alloc::string::String,
-        /// A number, address or other id. Required, but omitted from the audit log.
+        /// A valid number or address, or the id of a customer whom the agent can find. Required, but omitted from the audit log.
         #[prost(string, optional, tag = "2")]
         pub customer: ::core::option::Option<::prost::alloc::string::String>,
     }
@@ -9818,7 +9849,8 @@ pub struct MessageContent {
     /// The id at the source, such as the Message-ID.
     #[prost(string, tag = "5")]
     pub message_id: ::prost::alloc::string::String,
-    /// The Message-IDs in the References header, oldest first.
+    /// The Message-IDs in the References header, oldest first. In an agent's forward: the forwarded messages, at most 10, each
+    /// as its contact and sequence number, separated by a space.
     #[prost(string, repeated, tag = "6")]
     pub references: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
     /// Whether the original has an HTML version.
@@ -9856,7 +9888,8 @@ pub struct MessageContent {
     /// The Cc addresses. A reply has at most 20 recipients in all.
     #[prost(string, repeated, tag = "17")]
     pub cc: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    /// Whether an agent's e-mail forwards the thread with its received attachments.
+    /// Whether an agent's e-mail forwards the messages in `references`, in full and with their attachments. If it names none,
+    /// it forwards the last 10 received mails that the thread's first correspondent wrote or got.
     #[prost(bool, tag = "18")]
     pub is_forward: bool,
     /// Whether the message is an internal note. Set by the cluster.
@@ -10352,11 +10385,24 @@ impl MessageAuthor {
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct CredentialCommand {
     /// Required.
-    #[prost(oneof = "credential_command::Command", tags = "1, 2")]
+    #[prost(oneof = "credential_command::Command", tags = "1, 2, 3")]
     pub command: ::core::option::Option<credential_command::Command>,
 }
 /// Nested message and enum types in `CredentialCommand`.
 pub mod credential_command {
+    /// Binds an account to an identity that the OpenID provider has authenticated. Since feature level 7.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct BindSso {
+        /// The account.
+        #[prost(string, tag = "1")]
+        pub principal: ::prost::alloc::string::String,
+        /// Required.
+        #[prost(message, optional, tag = "2")]
+        pub identity: ::core::option::Option<super::SsoIdentity>,
+        /// The hash of the account's invitation or new password session, which the command consumes. Absent: the user name matches.
+        #[prost(string, optional, tag = "3")]
+        pub proof: ::core::option::Option<::prost::alloc::string::String>,
+    }
     /// Lists a certificate for the gateway of the sending node's site, and creates its principal if necessary.
     #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
     pub struct EnrolGateway {
@@ -10388,7 +10434,32 @@ pub mod credential_command {
         EnrolGateway(EnrolGateway),
         #[prost(message, tag = "2")]
         ChangePassword(ChangePassword),
+        #[prost(message, tag = "3")]
+        BindSso(BindSso),
     }
+}
+/// A user at an OpenID provider.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct SsoIdentity {
+    /// The `iss` claim: 1-200 bytes.
+    #[prost(string, tag = "1")]
+    pub issuer: ::prost::alloc::string::String,
+    /// The `sub` claim: 1-255 bytes.
+    #[prost(string, tag = "2")]
+    pub subject: ::prost::alloc::string::String,
+}
+/// The only SSO identity that can sign in to an account. Since feature level 7.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct SsoBinding {
+    /// The account.
+    #[prost(string, tag = "1")]
+    pub principal: ::prost::alloc::string::String,
+    /// Required.
+    #[prost(message, optional, tag = "2")]
+    pub identity: ::core::option::Option<SsoIdentity>,
+    /// When the account was bound, in ms of log time.
+    #[prost(uint64, tag = "3")]
+    pub bound_ms: u64,
 }
 /// A command that changes the do-not-call list. Nodes build these commands, because clients do not know the key.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -10578,7 +10649,7 @@ pub struct DoNotCallState {
     pub archives: ::prost::alloc::vec::Vec<Asset>,
 }
 /// The result of a node's lookup of a command's number in the do-not-call assets.
-#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct Screening {
     /// The DoNotCallState.assets_revision of the lookup.
     #[prost(uint64, tag = "1")]
@@ -10586,16 +10657,84 @@ pub struct Screening {
     /// The revision of the change that lists the number, or 0.
     #[prost(uint64, tag = "2")]
     pub listed_by: u64,
+    /// The number to dial. Absent if the command has no telephone number. Since feature level 7.
+    #[prost(message, optional, tag = "3")]
+    pub dialled: ::core::option::Option<ClassifiedNumber>,
+}
+/// A number to dial, as the receiving node has read it with the numbering plan and libphonenumber's data.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ClassifiedNumber {
+    /// In E.164 if the number could be completed, and otherwise its digits.
+    #[prost(string, tag = "1")]
+    pub number: ::prost::alloc::string::String,
+    /// Required.
+    #[prost(enumeration = "NumberKind", tag = "2")]
+    pub kind: i32,
+}
+/// What a dialled number reaches.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
+#[repr(i32)]
+pub enum NumberKind {
+    /// Rejected.
+    Unspecified = 0,
+    /// A subscriber of the public network.
+    Public = 1,
+    /// An extension, or a short code such as an emergency number.
+    Short = 2,
+    /// A premium-rate service.
+    Premium = 3,
+    /// Nothing: its country has no such numbers.
+    Impossible = 4,
+    /// Unknown, because the number has no country code and there is no numbering plan.
+    Incomplete = 5,
+}
+impl NumberKind {
+    /// String value of the enum field names used in the ProtoBuf definition.
+    ///
+    /// The values are not transformed in any way and thus are considered stable
+    /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+    pub fn as_str_name(&self) -> &'static str {
+        match self {
+            Self::Unspecified => "NUMBER_KIND_UNSPECIFIED",
+            Self::Public => "NUMBER_KIND_PUBLIC",
+            Self::Short => "NUMBER_KIND_SHORT",
+            Self::Premium => "NUMBER_KIND_PREMIUM",
+            Self::Impossible => "NUMBER_KIND_IMPOSSIBLE",
+            Self::Incomplete => "NUMBER_KIND_INCOMPLETE",
+        }
+    }
+    /// Creates an enum from field names used in the ProtoBuf definition.
+    pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+        match value {
+            "NUMBER_KIND_UNSPECIFIED" => Some(Self::Unspecified),
+            "NUMBER_KIND_PUBLIC" => Some(Self::Public),
+            "NUMBER_KIND_SHORT" => Some(Self::Short),
+            "NUMBER_KIND_PREMIUM" => Some(Self::Premium),
+            "NUMBER_KIND_IMPOSSIBLE" => Some(Self::Impossible),
+            "NUMBER_KIND_INCOMPLETE" => Some(Self::Incomplete),
+            _ => None,
+        }
+    }
 }
 /// A credential command. Issuing or revoking a certificate for a node name is rejected with `node-identity`.
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct IdentityCommand {
     /// Required.
-    #[prost(oneof = "identity_command::Command", tags = "1, 2, 3, 4, 5, 6, 7, 8, 9")]
+    #[prost(
+        oneof = "identity_command::Command",
+        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 115"
+    )]
     pub command: ::core::option::Option<identity_command::Command>,
 }
 /// Nested message and enum types in `IdentityCommand`.
 pub mod identity_command {
+    /// Removes an account's binding to an SSO identity, and ends its SSO sessions. Since feature level 7.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct UnbindSso {
+        /// The principal.
+        #[prost(string, tag = "1")]
+        pub principal: ::prost::alloc::string::String,
+    }
     /// Allows new credentials for a revoked principal. Earlier credentials stay revoked. Since feature level 5.
     #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
     pub struct Reactivate {
@@ -10734,6 +10873,8 @@ pub mod identity_command {
         Renew(Renew),
         #[prost(message, tag = "9")]
         Reactivate(Reactivate),
+        #[prost(message, tag = "115")]
+        UnbindSso(UnbindSso),
     }
 }
 /// A command that concerns an incident. Users send `note`; nodes send the others.
@@ -11272,6 +11413,78 @@ impl IncidentCause {
         }
     }
 }
+/// A command about an agent's PIN.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct PhonePinCommand {
+    /// Required.
+    #[prost(oneof = "phone_pin_command::Command", tags = "1, 2, 3")]
+    pub command: ::core::option::Option<phone_pin_command::Command>,
+}
+/// Nested message and enum types in `PhonePinCommand`.
+pub mod phone_pin_command {
+    /// Sets or replaces a PIN, and lifts its lock.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct SetPin {
+        /// The agent's id.
+        #[prost(string, tag = "1")]
+        pub agent: ::prost::alloc::string::String,
+        /// The PIN's Argon2id hash. Absent in the audit log.
+        #[prost(string, optional, tag = "2")]
+        pub hash: ::core::option::Option<::prost::alloc::string::String>,
+    }
+    /// Removes a PIN.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct ClearPin {
+        /// The agent's id.
+        #[prost(string, tag = "1")]
+        pub agent: ::prost::alloc::string::String,
+    }
+    /// Records a PIN entry that a node has verified.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct RecordAttempt {
+        /// The agent's id.
+        #[prost(string, tag = "1")]
+        pub agent: ::prost::alloc::string::String,
+        /// The phone at which the PIN was entered. Required.
+        #[prost(message, optional, tag = "2")]
+        pub phone: ::core::option::Option<super::Phone>,
+        /// When the PIN that the node used was set: ms since 1970.
+        #[prost(uint64, tag = "3")]
+        pub set_at_ms: u64,
+        /// Whether the entry matched.
+        #[prost(bool, tag = "4")]
+        pub is_correct: bool,
+    }
+    /// Required.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Oneof)]
+    pub enum Command {
+        #[prost(message, tag = "1")]
+        SetPin(SetPin),
+        #[prost(message, tag = "2")]
+        ClearPin(ClearPin),
+        #[prost(message, tag = "3")]
+        RecordAttempt(RecordAttempt),
+    }
+}
+/// An agent's PIN.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct PhonePin {
+    /// The agent's id.
+    #[prost(string, tag = "1")]
+    pub agent: ::prost::alloc::string::String,
+    /// The PIN's Argon2id hash. Empty in safeguards.
+    #[prost(string, tag = "2")]
+    pub hash: ::prost::alloc::string::String,
+    /// When the PIN was set: ms since 1970.
+    #[prost(uint64, tag = "3")]
+    pub set_at_ms: u64,
+    /// The number of incorrect entries since the last correct one.
+    #[prost(uint32, tag = "4")]
+    pub failures: u32,
+    /// Entries are rejected until this time: ms since 1970.
+    #[prost(uint64, tag = "5")]
+    pub locked_until_ms: u64,
+}
 /// A command that changes a prompt or the emergency message, or that records or plays a prompt by phone.
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct PromptCommand {
@@ -11720,6 +11933,12 @@ pub struct Safeguards {
     /// The roles and scopes at `credentials_at_ms`.
     #[prost(message, optional, tag = "11")]
     pub grants: ::core::option::Option<Grants>,
+    /// The valid PINs, by agent, without their hashes. Since feature level 7.
+    #[prost(message, repeated, tag = "120")]
+    pub phone_pins: ::prost::alloc::vec::Vec<PhonePin>,
+    /// The SSO bindings at `credentials_at_ms`, by principal. Since feature level 7.
+    #[prost(message, repeated, tag = "115")]
+    pub sso_bindings: ::prost::alloc::vec::Vec<SsoBinding>,
 }
 /// Every source of roles.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -12111,7 +12330,8 @@ pub mod work_command {
         #[prost(string, tag = "3")]
         pub consult: ::prost::alloc::string::String,
     }
-    /// Mutes or unmutes the agent. Muting ends on hold, on transfer and with the conversation. Since feature level 3.
+    /// Mutes or unmutes the agent. Muting ends with the agent's conversation, and below feature level 7 also on hold.
+    /// Since feature level 3.
     #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
     pub struct Mute {
         /// The contact.
@@ -12524,7 +12744,7 @@ pub struct Submission {
     /// The command. Required.
     #[prost(
         oneof = "submission::Command",
-        tags = "4, 5, 6, 7, 8, 9, 11, 12, 13, 17, 18, 19, 25, 26, 27, 28, 30, 31, 36, 45, 46, 47"
+        tags = "4, 5, 6, 7, 8, 9, 11, 12, 13, 17, 18, 19, 25, 26, 27, 28, 30, 31, 36, 45, 46, 47, 120"
     )]
     pub command: ::core::option::Option<submission::Command>,
 }
@@ -12579,6 +12799,9 @@ pub mod submission {
         /// Since feature level 6.
         #[prost(message, tag = "47")]
         Credential(super::CredentialCommand),
+        /// Since feature level 7.
+        #[prost(message, tag = "120")]
+        PhonePin(super::PhonePinCommand),
     }
 }
 /// A command of any group.
@@ -12587,7 +12810,7 @@ pub struct AnyCommand {
     /// Required.
     #[prost(
         oneof = "any_command::Command",
-        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 18, 19, 20, 21, 22, 23, 28, 45, 46, 47"
+        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 18, 19, 20, 21, 22, 23, 28, 45, 46, 47, 120"
     )]
     pub command: ::core::option::Option<any_command::Command>,
 }
@@ -12642,6 +12865,9 @@ pub mod any_command {
         /// Since feature level 6.
         #[prost(message, tag = "47")]
         Credential(super::CredentialCommand),
+        /// Since feature level 7.
+        #[prost(message, tag = "120")]
+        PhonePin(super::PhonePinCommand),
     }
 }
 /// One item of a snapshot, at most 128 KiB.
@@ -12650,7 +12876,7 @@ pub struct SnapshotItem {
     /// Required.
     #[prost(
         oneof = "snapshot_item::Item",
-        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 15, 11, 12, 13, 16, 17, 18, 19, 20, 21, 22, 23, 24, 25, 26, 27, 28, 29, 30, 31, 32, 33, 34, 35, 36, 37, 43, 44, 45, 49, 50, 51, 52, 53, 54, 55, 56, 57, 58, 59, 60, 61, 62, 63, 64, 65, 66, 67, 70, 85, 90, 78, 95, 96, 97, 98, 99, 100, 101, 102, 103, 14"
+        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 15, 11, 12, 13, 16, 17, 18, 19, 20, 21, 22, 23, 24, 25, 26, 27, 28, 29, 30, 31, 32, 33, 34, 35, 36, 37, 43, 44, 45, 49, 50, 51, 52, 53, 54, 55, 56, 57, 58, 59, 60, 61, 62, 63, 64, 65, 66, 67, 70, 85, 90, 78, 95, 96, 97, 98, 99, 100, 101, 102, 103, 115, 120, 14"
     )]
     pub item: ::core::option::Option<snapshot_item::Item>,
 }
@@ -12872,6 +13098,12 @@ pub mod snapshot_item {
         /// By bucket. Since feature level 6.
         #[prost(message, tag = "103")]
         RecentAttempts(super::RecentAttempts),
+        /// By principal. Since feature level 7.
+        #[prost(message, tag = "115")]
+        SsoBinding(super::SsoBinding),
+        /// By agent. Since feature level 7.
+        #[prost(message, tag = "120")]
+        PhonePin(super::PhonePin),
         /// Last, once.
         #[prost(message, tag = "14")]
         Trailer(super::SnapshotTrailer),

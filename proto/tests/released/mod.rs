@@ -20,7 +20,8 @@ use quorumcall_proto::older;
 const DIR: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/released");
 
 /// The last release of each feature level since 3, in ascending order.
-const RELEASE_LEVELS: [(&str, u32); 3] = [("5d74c742", 3), ("092e8bd4", 4), ("1fe1c4e5", 5)];
+const RELEASE_LEVELS: [(&str, u32); 4] =
+    [("5d74c742", 3), ("092e8bd4", 4), ("1fe1c4e5", 5), ("57352271", 6)];
 
 /// A protobuf schema: the members of each message, enum and service, keyed by its kind and full
 /// name.
@@ -166,18 +167,38 @@ fn released_log_fields_keep_their_feature_level() {
     assert_eq!(fields.collect::<Vec<_>>(), released);
 }
 
+/// Returns the paths of the log fields of feature level `level`, such as `5.1.29 5.19`.
+fn log_fields_of(level: u32) -> String {
+    let fields = older::LATER.iter().filter(|(_, since)| *since == level);
+    let dotted = |path: &[u32]| path.iter().map(u32::to_string).collect::<Vec<_>>().join(".");
+    fields.map(|(path, _)| dotted(path)).collect::<Vec<_>>().join(" ")
+}
+
 /// Checks that the fields of feature level 5 are those that release 1fe1c4e5 skips at level 4.
 #[test]
 fn level_5_log_fields_keep_their_feature_level() {
-    let fields = older::LATER.iter().filter(|(_, level)| *level == 5);
-    let dotted = |path: &[u32]| path.iter().map(u32::to_string).collect::<Vec<_>>().join(".");
     let released = "\
         5.1.29 5.19 5.31 5.37 5.38 5.39 5.40 5.41 5.42 6.16 6.17 6.18 8.30 8.31 8.32 8.33 8.34 \
         9.31.3.5.3 9.31.3.5.4 9.31.3.5.5 9.31.3.6 9.31.5.2.3 9.31.5.2.4 9.31.10.6.2 9.31.10.6.3 \
         9.31.10.6.4 9.31.10.6.5 9.31.10.6.6 9.31.22 9.31.23 9.31.24 9.31.25 9.43 9.44 11.8 11.9 \
         12.1.1.6 12.1.1.7 12.1.1.8 12.4.1.6 12.4.1.7 12.4.1.8 12.5 12.6 12.7 13.11 13.20 15 16 \
         17 18 19 25 26 27 28 29 30 31";
-    assert_eq!(fields.map(|(path, _)| dotted(path)).collect::<Vec<_>>().join(" "), released);
+    assert_eq!(log_fields_of(5), released);
+}
+
+/// Checks that the fields of feature level 6 are those that release 57352271 skips at level 5.
+#[test]
+fn level_6_log_fields_keep_their_feature_level() {
+    let released = "\
+        5.45 5.46 5.47 5.48 5.49 6.8.3.4 6.9.4.4 9.31.3.5.6 9.31.3.6.4 9.31.8.2.1 9.31.10.6.7 \
+        9.31.10.6.8 9.31.22.4.16 9.31.26 18.5.1.12 18.6 19.5 19.6 27.1.2.21 27.1.2.22 27.2.2.21 \
+        27.2.2.22 27.12 27.13 27.14 27.15 27.16 27.17 28.8 28.9 28.10 30.2.4.11 30.2.4.12 \
+        30.2.4.13 30.2.4.14 30.2.4.15 30.2.4.16 30.2.4.17 30.2.4.18 30.2.4.19 30.2.4.20 \
+        30.2.5.4.11 30.2.5.4.12 30.2.5.4.13 30.2.5.4.14 30.2.5.4.15 30.2.5.4.16 30.2.5.4.17 \
+        30.2.5.4.18 30.2.5.4.19 30.2.5.4.20 30.2.5.5 30.2.5.6 30.7.4.11 30.7.4.12 30.7.4.13 \
+        30.7.4.14 30.7.4.15 30.7.4.16 30.7.4.17 30.7.4.18 30.7.4.19 30.7.4.20 30.11 30.12 30.13 \
+        30.14 30.15 30.16 30.17 30.18 30.19 30.20 30.21 30.22 30.23 30.24 36 45 46 47";
+    assert_eq!(log_fields_of(6), released);
 }
 
 /// Returns the values that were added to the stored enums of `release`.
