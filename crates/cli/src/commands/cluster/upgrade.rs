@@ -36,6 +36,16 @@ struct UpgradePlan {
     state: &'static str,
     waits_for: Vec<BlockingNode>,
     nodes: Vec<PlannedNode>,
+    /// The behaviour that changes with the next level, without a change of the configuration.
+    changes: Vec<&'static str>,
+}
+
+/// Returns the defaults that change when a cluster reaches `level`.
+fn changed_defaults(level: u32) -> Vec<&'static str> {
+    if level != acd::level::OUTBOUND_GATE {
+        return Vec::new();
+    }
+    vec![tr!("upgrade-change-outbound-gate"), tr!("upgrade-change-incomplete-numbers")]
 }
 
 /// A member and the feature level that it supports.
@@ -58,7 +68,8 @@ impl UpgradePlan {
             program: row.program.clone(),
             rules_known: row.rules_known,
         });
-        Self { now: status.rules, next, state, waits_for, nodes: nodes.collect() }
+        let changes = next.map(changed_defaults).unwrap_or_default();
+        Self { now: status.rules, next, state, waits_for, nodes: nodes.collect(), changes }
     }
 }
 
@@ -92,7 +103,12 @@ impl Plan for UpgradePlan {
             Some(next) => tr!("upgrade-plan-irreversible", now = self.now, next),
             None => self.name(),
         };
-        format!("{}\n{then}\n", table.text("no nodes"))
+        let mut text = table.text("no nodes") + "\n";
+        if !self.changes.is_empty() {
+            let changes = self.changes.join("\n- ");
+            text += &format!("{}\n- {changes}\n\n", tr!("upgrade-changes"));
+        }
+        format!("{text}{then}\n")
     }
 
     fn failed_precondition(&self) -> Option<Failure> {

@@ -188,3 +188,12 @@ fn retirement_can_be_cancelled() {
     assert_eq!(node.run(&keep_args).assert_ok().out, "node 2: unchanged\n");
     assert_eq!(node.state().commands.len(), 1);
 }
+
+#[test]
+fn plan_lists_the_defaults_that_change() {
+    let node = node([Some(7); 3]);
+    node.state().canned.cluster.as_mut().expect("a canned status").version = 6;
+    let plan = node.run(&[&FINALIZE[..], &["--dry-run"]].concat()).assert_ok();
+    let changes = "These defaults change:\n- Calls to premium-rate and impossible numbers";
+    assert!(plan.out.contains(changes), "{}", plan.out);
+}
