@@ -323,6 +323,7 @@ impl Centre {
         reason: Option<&Label>,
         command: Command,
     ) -> Outcome {
+        self.check_outbound_command(principal, &command)?;
         let is_administration = roles::is_administration(&command);
         match command {
             Command::Cluster(command) => self.cluster_command(principal, command),

@@ -14,7 +14,7 @@ use crate::command::{
     AccessKind, AgentCommand, BridgeFailure, CheckpointVote, ClusterCommand, Command,
     CompletedNumber, ConfigCommand, ContactCommand, Enqueue, HeldContact, IdentityCommand,
     LeaderChoice, ListenerPhone, MonitorMode as Overhearing, OperationsCommand as DutyCommand, Put,
-    Request, Screening, SiteCommand, Submission, TransferTarget, WorkCommand,
+    Request, SiteCommand, Submission, TransferTarget, WorkCommand,
 };
 use crate::config::{
     AgentOptions, CalendarOptions, ChoiceOptions, EditableKind, Interval, Object, PhoneNumber,
@@ -48,7 +48,6 @@ pub fn command_from_stored(stored: v1::AnyCommand) -> Result<Command, Rejection>
 stored_messages! {
     Submission { principal, session, request, reason, way, numbers => limited_numbers, screening, command; age as age_ms }
     CompletedNumber { written, full }
-    Screening { assets_revision, listed_by }
     Request { id, elevation; issued_at as issued_at_ms }
 }
 
@@ -481,6 +480,7 @@ stored_commands! {
         DeleteSshKey { key }
         Invite { principal, invitation; expires as expires_ms }
         DeletePassword { principal }
+        UnbindSso { principal }
         Renew { principal, serial; expires as expires_ms }
         Vouch { principal, roles, limits; until as until_ms }
     }

@@ -28,7 +28,7 @@ pub use identity::IdentityCommand;
 pub use metadata::{CommandMetadata, ScopeHandling, SentBy};
 pub use operations::{AccessKind, NewSession, OperationsCommand};
 pub use put::Put;
-pub use screening::Screening;
+pub use screening::{CallPurpose, ClassifiedNumber, NumberKind, OutboundCall, Screening};
 pub use site::SiteCommand;
 pub use subject::Subject;
 pub use work::{TransferTarget, WorkCommand};

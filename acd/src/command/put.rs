@@ -27,7 +27,7 @@ impl Put {
     pub const SINCE: u32 = level::OBJECT_PUT;
 
     /// The latest feature level that added a field to a configuration object.
-    const NEWEST_FIELDS_LEVEL: u32 = level::RESOLVING_DISPOSITIONS;
+    const NEWEST_FIELDS_LEVEL: u32 = level::OUTBOUND_GATE;
 
     /// Creates a command without a revision check. It needs the lowest feature level that has all
     /// fields that the object sets, and leaves the fields of later levels unchanged.

@@ -3,6 +3,7 @@
 //! Objects refer to each other by id. Each is validated as a whole before it changes the state.
 
 pub(crate) mod agent;
+mod allowed_prefixes;
 mod calendar;
 mod canned_replies;
 mod code_lists;
@@ -27,6 +28,7 @@ mod whole;
 
 pub use agent::{AgentConfig, Assignment, Capacity, Grade, SkillLevel, normalise_teams};
 pub(crate) use agent::{check_unique, in_range, limit};
+pub use allowed_prefixes::AllowedPrefixes;
 pub use calendar::{Calendar, Interval};
 pub use canned_replies::CannedReplies;
 pub use screen_pop::{CardPage, CardUrl, LookUp, PastFor, ScreenPopRules, WebUrl};

@@ -14,6 +14,7 @@ use alloc::vec::Vec;
 use prost::Message;
 use proto::stored::v1;
 
+use super::allowed_prefixes::AllowedPrefixes;
 use super::canned_replies::CannedReplies;
 use super::drill_schedule::DrillSettings;
 use super::numbers::NumberPlan;
@@ -204,6 +205,8 @@ options! {
         name: Option<Label>, since(level::CENTRE_NAME) as name;
         /// The limit on all campaigns' calls to one number, if any.
         frequency_limit: Option<v1::FrequencyLimit>, since(level::OUTBOUND_LIMITS) as frequency_limit;
+        /// The exceptions to the outbound gate's rules for numbers.
+        allowed_prefixes: AllowedPrefixes, since(level::OUTBOUND_GATE) as allowed_prefixes;
     }
 }
 

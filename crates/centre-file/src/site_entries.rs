@@ -3,8 +3,8 @@
 use std::collections::BTreeSet;
 
 use acd::config::{
-    NumberPlan, Retention, ReturnMode, Settings, SettingsOptions, SiteConfig, SiteOptions,
-    SkillOptions, WholeSettings, WholeSite, WholeSkill, normalise_customer_attributes,
+    AllowedPrefixes, NumberPlan, Retention, ReturnMode, Settings, SettingsOptions, SiteConfig,
+    SiteOptions, SkillOptions, WholeSettings, WholeSite, WholeSkill, normalise_customer_attributes,
 };
 use acd::ids::{SiteId, SkillId};
 use acd::rejection::Rejection;
@@ -17,6 +17,7 @@ use serde::de::{Deserializer, Error as _};
 use serde::ser::Serializer;
 use serde::{Deserialize, Serialize};
 
+use crate::FrequencyLimitEntry;
 use crate::drills::DrillsEntry;
 use crate::duration::Duration;
 use crate::sign_in::SignInEntry;
@@ -258,6 +259,9 @@ pub struct SettingsEntry {
     /// The default numbering plan.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub numbers: Option<NumbersEntry>,
+    /// Prefixes of premium-rate, impossible or incomplete numbers that may be dialled.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub allowed_prefixes: Vec<String>,
     /// The guard rails of rebalancing.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub rebalancing: Option<RebalancingEntry>,
@@ -276,16 +280,6 @@ pub struct SettingsEntry {
     /// The OpenID provider for single sign-on.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub sign_in: Option<SignInEntry>,
-}
-
-/// A limit such as `frequency_limit = { calls = 3, per = "7d" }`.
-#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
-#[serde(deny_unknown_fields)]
-pub struct FrequencyLimitEntry {
-    #[serde(deserialize_with = "i18n::ranged::integer::<_, _, 1, 100>")]
-    pub calls: u32,
-    /// The length of the sliding window.
-    pub per: Duration,
 }
 
 /// Retention periods, such as `keep = { contacts = "400d", audit = "1830d", counters = "3660d" }`.
@@ -341,6 +335,7 @@ impl SettingsEntry {
                     web_owned: _,
                     name,
                     frequency_limit,
+                    allowed_prefixes,
                 },
         } = settings;
         let Settings {
@@ -363,12 +358,10 @@ impl SettingsEntry {
             keep: RetentionEntry::from_config(*keep),
             customer_attributes: customer_attributes.iter().cloned().map(Text).collect(),
             numbers: numbers.as_ref().map(NumbersEntry::from_config),
+            allowed_prefixes: allowed_prefixes.as_slice().to_vec(),
             rebalancing: rebalancing.as_ref().map(RebalancingEntry::from_config),
             rto: rto.map(Duration),
-            frequency_limit: frequency_limit.map(|it| FrequencyLimitEntry {
-                calls: it.calls,
-                per: Duration(Millis(it.period_ms)),
-            }),
+            frequency_limit: frequency_limit.map(FrequencyLimitEntry),
             rpo: rpo.map(Duration),
             drills: drills.as_deref().map(DrillsEntry::from_config),
             sign_in: provider.as_ref().map(SignInEntry::from_config),
@@ -388,10 +381,8 @@ impl SettingsEntry {
             options: SettingsOptions {
                 drills: self.drills.as_ref().map(DrillsEntry::to_config).transpose()?,
                 numbers: self.numbers.as_ref().map(NumbersEntry::to_config).transpose()?,
-                frequency_limit: self.frequency_limit.map(|it| proto::stored::v1::FrequencyLimit {
-                    calls: it.calls,
-                    period_ms: it.per.0.0,
-                }),
+                frequency_limit: self.frequency_limit.map(|it| it.0),
+                allowed_prefixes: AllowedPrefixes::new(self.allowed_prefixes.clone())?,
                 rto: self.rto.map(|it| it.in_range("`rto` in ms", Millis::ZERO)).transpose()?,
                 rpo: self.rpo.map(|it| it.in_range("`rpo` in ms", Millis::ZERO)).transpose()?,
                 name: self.name.clone().map(|name| name.0),

@@ -136,6 +136,7 @@ impl DoNotCallIndex {
     pub fn screen(&self, number: &str, is_marketing: bool) -> Screening {
         let found = self.check_call(number, &BTreeMap::new(), is_marketing);
         let listed_by = found.change.filter(|_| found.listed).map_or(0, |change| change.revision);
-        Screening { assets_revision: self.state.assets_revision, listed_by: Revision(listed_by) }
+        let assets_revision = self.state.assets_revision;
+        Screening { assets_revision, listed_by: Revision(listed_by), dialled: None }
     }
 }

@@ -5,6 +5,8 @@
 //! that libphonenumber knows as a valid number wins. If there is none, the first one that the
 //! prefixes allow is used, so that test numbers and ranges newer than the data are still completed.
 
+mod classification;
+
 use std::net::Ipv4Addr;
 
 use acd::board::Board;
@@ -14,6 +16,7 @@ use acd::rejection::Rejection;
 use phonenumber::metadata::DATABASE;
 use phonenumber::{Metadata, Mode, PhoneNumber};
 
+pub use self::classification::{classify, readings};
 use crate::fold;
 use crate::idn::{with_ascii_domain, with_unicode_domain};
 
@@ -60,8 +63,9 @@ pub fn is_country_code(code: &str) -> bool {
 
 /// Loads libphonenumber's metadata in advance, so that the first telephone call is not delayed by
 /// it.
-pub fn preload_metadata(plan: &NumberPlan) {
-    region_metadata(plan);
+pub fn preload_metadata() {
+    // The first access parses the plans of all countries.
+    DATABASE.region(&1);
 }
 
 /// Converts a customer's telephone number or URI, such as `tel:(044) 123-45-67`, to E.164.

@@ -1,12 +1,17 @@
 //! Normalisation of telephone numbers to E.164 (`+380441234567`).
 
+mod centre;
+
 use std::borrow::Cow;
 use std::collections::BTreeMap;
 
-use acd::config::{self as centre, NumberSource};
+use acd::command::CallPurpose;
+use acd::config::{self, NumberSource};
 use acd::customer_id::{is_withheld, without_fillers};
-use i18n::numbers::{check_plan, dialled_to_e164, is_country_code, preload_metadata};
+use i18n::numbers::{check_plan, classify, dialled_to_e164, is_country_code};
 use serde::Deserialize;
+
+pub use self::centre::CentreNumbering;
 
 /// The minimum number of digits in a callback number. Shorter numbers are extensions, emergency
 /// numbers or premium services. Without this limit, a caller could spoof the caller id to make the
@@ -15,13 +20,14 @@ const CALLBACK_DIGITS_MIN: usize = 7;
 /// The maximum number of digits in a telephone number (ITU-T E.164, 6.1).
 const DIGITS_MAX: usize = 15;
 
-/// A site's telephone numbering plan (`[numbers]` in `gateway.toml`), used to normalise numbers to
-/// E.164.
+/// A gateway's numbering plan, with which it normalises numbers to E.164.
+///
+/// A connector uses the centre's plan for its site, unless `[numbers]` in `gateway.toml` overrides
+/// it. Other services leave to the cluster what `[numbers]` does not complete.
 #[derive(Clone, Debug, Default, Deserialize, PartialEq, Eq)]
 #[serde(deny_unknown_fields)]
 pub struct NumberPlan {
-    /// The site's country calling code, without `+`. If `None`, telephone numbers are kept as
-    /// received from the trunk, without normalisation.
+    /// The site's country calling code, without `+`. If `None`, there is no override.
     pub country: Option<String>,
     /// The area code to add to local numbers.
     #[serde(default)]
@@ -40,6 +46,12 @@ pub struct NumberPlan {
     /// the same country as this site.
     #[serde(default)]
     pub sites: BTreeMap<String, NumberPlan>,
+    /// The centre's settings, which [`Crm::read_rules`](crate::crm::Crm::read_rules) keeps current.
+    #[serde(skip)]
+    pub centre: CentreNumbering,
+    /// The site of the connector that uses this plan.
+    #[serde(skip)]
+    connector_site: Option<String>,
 }
 
 fn international() -> String {
@@ -51,17 +63,17 @@ fn national() -> String {
 }
 
 impl NumberPlan {
+    /// Returns the plan of the connector at `site`.
+    pub fn for_connector(self, site: &str) -> Self {
+        Self { connector_site: Some(site.to_owned()), ..self }
+    }
+
     /// Validates the numbering plans in the `[numbers]` section of `gateway.toml`. The rules are
     /// the same as for numbering plans in `centre.toml`. The error names the invalid TOML table.
     pub fn validate_plan(&self) -> Result<(), String> {
-        let check = |table: &str, plan: &Self| match plan.centre_plan() {
-            Some(plan) => {
-                let plan = check_plan(plan).map_err(|why| format!("`{table}`: {why}"))?;
-                // Preload in the background to delay neither startup nor the first caller.
-                std::thread::spawn(move || preload_metadata(&plan));
-                Ok(())
-            }
-            None => Err(format!("`{table}` requires `country`")),
+        let check = |table: &str, plan: &Self| {
+            let plan = plan.configured().ok_or_else(|| format!("`{table}` requires `country`"))?;
+            check_plan(plan).map(drop).map_err(|why| format!("`{table}`: {why}"))
         };
         let is_set = |prefix: &str, default: String| !prefix.is_empty() && prefix != default;
         if self.country.is_some()
@@ -83,8 +95,11 @@ impl NumberPlan {
     }
 
     /// Logs a warning for each numbering plan whose `country` is not an assigned calling code.
-    /// Blocks until libphonenumber's data is loaded.
+    /// Blocks until libphonenumber's data is loaded, which a connector needs for its first caller.
     pub fn warn_of_unknown_countries(&self) {
+        if self.connector_site.is_some() {
+            i18n::numbers::preload_metadata();
+        }
         let sites = self.sites.iter().map(|(site, plan)| (format!("numbers.sites.{site}"), plan));
         for (table, plan) in [("numbers".to_owned(), self)].into_iter().chain(sites) {
             if let Some(country) = plan.country.as_deref().filter(|code| !is_country_code(code)) {
@@ -97,8 +112,13 @@ impl NumberPlan {
         }
     }
 
-    fn centre_plan(&self) -> Option<centre::NumberPlan> {
-        Some(centre::NumberPlan {
+    /// Returns the plan in force, or `None` if there is none.
+    pub fn current(&self) -> Option<config::NumberPlan> {
+        self.configured().or_else(|| self.centre.plan_at(self.connector_site.as_deref()?))
+    }
+
+    fn configured(&self) -> Option<config::NumberPlan> {
+        Some(config::NumberPlan {
             country: self.country.clone()?,
             area: self.area.clone(),
             international: self.international.clone(),
@@ -113,7 +133,7 @@ impl NumberPlan {
     }
 
     fn normalise(&self, written: &str, source: NumberSource) -> Option<String> {
-        dialled_to_e164(&self.centre_plan()?, written, source)
+        dialled_to_e164(&self.current()?, written, source)
     }
 
     /// Returns the numbering plan of `site`. A site without its own plan is assumed to be in this
@@ -160,6 +180,15 @@ impl NumberPlan {
     /// it is too short, not dialable or a withheld caller id.
     pub fn callback_number(&self, written: &str) -> Option<String> {
         Some(self.normalise_entered(written)).filter(|number| is_callback_number(number))
+    }
+
+    /// Returns whether a connector may dial `number` for a callback. Unlike the cluster, it refuses
+    /// short numbers, because a caller id can be spoofed.
+    pub fn may_call_back(&self, number: &str) -> bool {
+        let allowed = self.centre.allowed_prefixes();
+        is_callback_number(number)
+            && classify(self.current().as_ref(), number)
+                .is_some_and(|number| number.check(CallPurpose::Requested, &allowed).is_ok())
     }
 
     /// Normalises the number of a callback that an agent has scheduled. `other_site` is the agent's
@@ -211,7 +240,7 @@ impl NumberPlan {
             international: international(),
             national: national(),
             local_digits,
-            sites: BTreeMap::new(),
+            ..Self::default()
         };
         let sites = BTreeMap::from([("berlin".to_owned(), plan("49", "30", 8))]);
         Self { sites, ..plan("380", "44", 7) }
@@ -220,6 +249,9 @@ impl NumberPlan {
 
 #[cfg(test)]
 mod tests {
+    use acd::codec::number_plan_to_stored;
+    use proto::api::v1::get_rules_response::Numbers;
+
     use super::*;
 
     #[test]
@@ -299,6 +331,39 @@ mod tests {
             without_areas.scheduled_callback_number("501 234 567", Some("kyiv")),
             whole("+380501234567")
         );
+    }
+
+    fn connector_in_ukraine(allowed: &[&str]) -> NumberPlan {
+        let plan = NumberPlan::default().for_connector("kyiv");
+        let plans = [(None, "380"), (Some("berlin"), "49")].map(|(site, country)| Numbers {
+            site: site.map(str::to_owned),
+            plan: Some(number_plan_to_stored(&config::NumberPlan::new(country))),
+        });
+        plan.centre.update(plans.into(), allowed.iter().map(ToString::to_string).collect());
+        plan
+    }
+
+    #[test]
+    fn connector_uses_the_centres_plan_for_its_site() {
+        let kyiv = connector_in_ukraine(&[]);
+        for written in ["0442223344", "00380442223344", "380442223344"] {
+            assert_eq!(kyiv.normalise_caller_id(written), "+380442223344", "{written}");
+        }
+        let berlin = kyiv.clone().for_connector("berlin");
+        assert_eq!(berlin.normalise_caller_id("030 1234567"), "+49301234567");
+        let overridden = NumberPlan { country: Some("49".into()), ..kyiv };
+        assert_eq!(overridden.normalise_caller_id("030 1234567"), "+49301234567");
+    }
+
+    #[test]
+    fn impossible_and_premium_numbers_are_not_called_back() {
+        let plan = connector_in_ukraine(&["+3809003"]);
+        for good in ["+380671234567", "0671234567", "+380900312345"] {
+            assert!(plan.may_call_back(good), "{good}");
+        }
+        for bad in ["067123456", "+3806712345690", "1234567", "+380900212345", "112", "anonymous"] {
+            assert!(!plan.may_call_back(bad), "{bad}");
+        }
     }
 
     #[test]

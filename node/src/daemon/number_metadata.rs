@@ -2,18 +2,23 @@
 
 use std::time::Duration;
 
+use acd::Centre;
+
 use crate::node::Node;
 use crate::runtime::TokioRuntime;
 
 const CHECK_INTERVAL: Duration = Duration::from_millis(250);
 
-/// Waits until the centre has a numbering plan, and then loads the metadata on a blocking thread.
+/// Waits until the centre has a numbering plan or a connector, and then loads the metadata on a
+/// blocking thread.
 pub(super) async fn preload(node: Node<TokioRuntime>) {
-    let first_plan = || node.state().view().centre().number_plans().next().map(|it| it.1.clone());
+    let is_needed = |centre: &Centre| {
+        centre.number_plans().next().is_some() || centre.connectors().next().is_some()
+    };
     loop {
         let applied = node.state().next_applied();
-        if let Some(plan) = first_plan() {
-            drop(tokio::task::spawn_blocking(move || i18n::numbers::preload_metadata(&plan)));
+        if is_needed(node.state().view().centre()) {
+            drop(tokio::task::spawn_blocking(i18n::numbers::preload_metadata));
             return;
         }
         applied.await;

@@ -1,13 +1,12 @@
 //! Completes and screens customers' telephone numbers before a command is proposed.
 
 use acd::Centre;
-use acd::command::Command;
-use acd::command::{CompletedNumber, Submission};
+use acd::command::{CallPurpose, CompletedNumber, NumberKind, Screening, Submission};
 use acd::config::PhoneNumber;
-use acd::features::campaigns::CampaignCommand;
+use acd::level;
 use acd::limits::COMPLETED_NUMBERS_MAX;
 use acd::text::Label;
-use i18n::numbers::to_e164;
+use i18n::numbers::{classify, readings, to_e164};
 
 use crate::replica::ReplicaState;
 
@@ -45,13 +44,34 @@ pub(super) fn with_completed_numbers(
     (numbers != submission.numbers).then(|| Submission { numbers, ..submission.clone() })
 }
 
-/// Returns a copy of `submission` annotated with the do-not-call lookup of the number that it may
-/// cause to be dialled, or `None` if it can be proposed as it is.
+/// Returns a copy of `submission` annotated with the lookups of the number that it may cause to be
+/// dialled, or `None` if it can be proposed as it is.
 pub(super) fn with_screening(state: &ReplicaState, submission: &Submission) -> Option<Submission> {
-    let number = state.view().centre().number_to_screen(submission);
-    let is_marketing =
-        matches!(submission.command, Command::Campaign(CampaignCommand::Dial { .. }));
-    let screening = number.map(|number| state.do_not_call_index().screen(&number, is_marketing));
+    let screening = screen(state, submission);
     // This also discards a lookup that a client has supplied.
     (screening != submission.screening).then(|| Submission { screening, ..submission.clone() })
+}
+
+fn screen(state: &ReplicaState, submission: &Submission) -> Option<Screening> {
+    // The view is released first, as above.
+    let (call, has_gate, recent) = {
+        let view = state.view();
+        let centre = view.centre();
+        let call = centre.outbound_call(&submission.principal, &submission.command)?;
+        (call, centre.version() >= level::OUTBOUND_GATE, centre.recent_do_not_call().clone())
+    };
+    let (index, is_marketing) = (state.do_not_call_index(), call.purpose == CallPurpose::Marketing);
+    let mut dialled = classify(call.plan.as_ref(), &call.written);
+    // Without a numbering plan, a national number counts as any listed number that it may stand for.
+    if let Some(incomplete) = dialled.as_mut().filter(|it| it.kind == NumberKind::Incomplete)
+        && let Some(listed) = readings(incomplete.number.as_str())
+            .iter()
+            .find(|it| index.check_call(it, &recent, is_marketing).listed)
+        && let Ok(listed) = PhoneNumber::new(listed)
+    {
+        incomplete.number = listed;
+    }
+    let number = dialled.as_ref().map_or(call.written.as_str(), |it| it.number.as_str());
+    let lookup = index.screen(number, is_marketing);
+    Some(Screening { dialled: dialled.filter(|_| has_gate), ..lookup })
 }

@@ -3,6 +3,7 @@
 mod consultations;
 mod conversation;
 pub(crate) mod external_consultations;
+pub(crate) mod gate;
 mod notes;
 pub(crate) mod outbound;
 mod pickup;

@@ -155,7 +155,7 @@ impl Centre {
     }
 
     /// Returns the Asterisk connectors that are connected to the cluster, each with its site.
-    pub(crate) fn connectors(&self) -> impl Iterator<Item = (&PrincipalId, &SiteId)> {
+    pub fn connectors(&self) -> impl Iterator<Item = (&PrincipalId, &SiteId)> {
         let attached = self.ingresses.iter().filter(|(_, nodes)| !nodes.is_empty());
         attached.filter_map(|(id, _)| Some((id, self.site_of_connector(id)?)))
     }

@@ -9,6 +9,7 @@ use crate::apply::contacts::interruptions::complete_number_in;
 use crate::apply::{Outcome, unknown_object};
 use crate::channel::Channel;
 use crate::collections::digest::Digest;
+use crate::command::CallPurpose;
 use crate::config::queue::normalise_requirements;
 use crate::config::{PhoneNumber, Priority, Requirement, SkillLevel};
 use crate::contact::{Contact, Stage};
@@ -217,6 +218,7 @@ impl Centre {
             return None;
         }
         let number = complete_number_in(&contact.attributes, "from")?;
+        self.check_outbound_call(CallPurpose::Service).ok()?;
         self.check_new_callback(contact.queue, &number).ok()?;
         let id = ContactId::new(&format!("callback-{}", contact.seq.0)).ok()?;
         let attributes = contact.attributes.with_prepended("callback", &number).ok()?;

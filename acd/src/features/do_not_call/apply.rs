@@ -17,9 +17,11 @@ use crate::config::limit;
 use crate::features::Sender;
 use crate::features::campaigns::MANAGERS;
 use crate::ids::{PrincipalId, Revision};
+use crate::level;
 use crate::rejection::Rejection;
 use crate::roles::Roles;
 use crate::state::centre::Centre;
+use crate::state::dedup::ClosedContact;
 use crate::text::Label;
 use crate::time::LogTime;
 
@@ -95,6 +97,9 @@ impl Centre {
     }
 
     /// Checks that `principal` is a manager, or an agent who has a contact with the hashed number.
+    ///
+    /// Wrap-up can end while an agent records an objection. A closed contact has no number, so for
+    /// as long as it is remembered, its agent may list any.
     fn check_may_list(
         &self,
         principal: &PrincipalId,
@@ -105,9 +110,13 @@ impl Centre {
         let is_number = |name: &str| [DIALLED_ATTRIBUTE, "from", "callback"].contains(&name);
         let mut numbers =
             work.flat_map(|slot| self.contacts.get(*slot).attributes.items(is_number));
+        let was_own = |contact: &ClosedContact| {
+            contact.agent.as_ref().is_some_and(|agent| agent.as_str() == principal.as_str())
+        };
         let needed = Roles::of(MANAGERS);
         if self.has_any_role(principal, needed)
             || numbers.any(|(_, it)| hash_number(key, it) == hash)
+            || self.supports_level(level::OUTBOUND_GATE) && self.closed.iter().any(was_own)
         {
             return Ok(());
         }

@@ -1,30 +1,23 @@
-//! Enforcement: the check before a call, and the withdrawal of pending calls.
+//! Enforcement: the lookup before a call, and the withdrawal of pending calls.
 
 use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::hash_number;
-use crate::apply::contacts::numbers::{DIALLED_ATTRIBUTE, completed_number};
+use crate::apply::calls::gate::number_to_dial;
 use crate::channel::Channel;
-use crate::command::{AgentCommand, Command, ContactCommand, Screening, Submission, WorkCommand};
+use crate::command::{CallPurpose, Screening};
 use crate::contact::Contact;
+use crate::customer_id::plain;
 use crate::event::OfferEnd;
-use crate::features::campaigns::CampaignCommand;
 use crate::ids::ContactId;
+use crate::level;
 use crate::record::Outcome;
 use crate::rejection::Rejection;
 use crate::site::Site;
 use crate::state::centre::Centre;
 use crate::table::Slot;
 use crate::text::Attributes;
-
-/// Returns the number that is dialled to reach the customer of a contact with these properties.
-fn number_to_dial(channel: Channel, attributes: &Attributes) -> Option<String> {
-    match channel {
-        Channel::Outgoing => attributes.value(DIALLED_ATTRIBUTE),
-        _ => attributes.value("callback").or_else(|| attributes.value("from")),
-    }
-}
 
 /// Returns whether `contact` is a callback or an outbound call that has not reached its customer.
 fn is_pending_call(contact: &Contact) -> bool {
@@ -33,39 +26,8 @@ fn is_pending_call(contact: &Contact) -> bool {
 }
 
 impl Centre {
-    /// Returns the number that `submission` may cause to be dialled, if the receiving node must look
-    /// it up in the list's assets.
-    pub fn number_to_screen(&self, submission: &Submission) -> Option<String> {
-        self.do_not_call()?.assets().next()?;
-        let written = match &submission.command {
-            Command::Agent(AgentCommand::Call { number, .. })
-            | Command::Work(WorkCommand::CallBackAt { number: Some(number), .. })
-            | Command::Campaign(CampaignCommand::RequestCallback { number, .. }) => {
-                number.as_str().into()
-            }
-            Command::Campaign(CampaignCommand::Dial { order, .. }) => order.number.as_str().into(),
-            Command::Work(WorkCommand::CallBackAt { contact, .. }) => {
-                let contact = self.contact(contact)?;
-                number_to_dial(contact.channel, &contact.attributes)?
-            }
-            Command::Contact(ContactCommand::Enqueue(new)) if new.channel == Channel::Callback => {
-                number_to_dial(new.channel, &new.attributes)?
-            }
-            Command::Contact(ContactCommand::HangUp { contact }) => {
-                let calls_back =
-                    |it: &&Contact| self.queues.get(it.queue).options.call_back_abandoned;
-                self.contact(contact).filter(calls_back)?.attributes.value("from")?
-            }
-            _ => return None,
-        };
-        let plan = self.numbers_to_complete(submission).map(|(plan, _)| plan);
-        Some(
-            plan.and_then(|plan| completed_number(&submission.numbers, plan, &written))
-                .unwrap_or(written),
-        )
-    }
-
-    /// Rejects a call to `number`, given the result of its lookup in the list's assets.
+    /// Rejects a call other than a campaign's to `number`, given the result of its lookup in the
+    /// list's assets.
     ///
     /// # Errors
     ///
@@ -75,9 +37,26 @@ impl Centre {
         number: &str,
         screening: Option<Screening>,
     ) -> Result<(), Rejection> {
+        self.screen_call(number, CallPurpose::Service, screening.as_ref())
+    }
+
+    /// Like [`Self::screen_number`], for the entries that apply to `purpose`. The lookup of a
+    /// marketing call covers the assets of both scopes.
+    pub(crate) fn screen_call(
+        &self,
+        number: &str,
+        purpose: CallPurpose,
+        screening: Option<&Screening>,
+    ) -> Result<(), Rejection> {
         let Some(state) = self.do_not_call() else { return Ok(()) };
-        let entry = self.recent_do_not_call().get(&hash_number(state.key, number));
-        if entry.is_some_and(|entry| entry.listed) {
+        let hash = hash_number(state.key, number);
+        let entry = self.recent_do_not_call().get(&hash);
+        let changed_by = entry.map(|entry| entry.change.revision);
+        let marketing = self.recent_do_not_call().get(&super::marketing_hash(hash));
+        let objects_to_marketing = marketing.map(|entry| entry.change.revision) > changed_by;
+        if entry.is_some_and(|entry| entry.listed)
+            || purpose == CallPurpose::Marketing && objects_to_marketing
+        {
             return Err(Rejection::DoNotCall);
         }
         if state.assets().next().is_none() {
@@ -85,30 +64,26 @@ impl Centre {
         }
         let screening = screening.filter(|it| it.assets_revision == state.assets_revision);
         let listed_by = screening.ok_or(Rejection::DoNotCallStale)?.listed_by;
-        let removed_by = entry.map(|entry| entry.change.revision).unwrap_or_default();
-        if listed_by > removed_by { Err(Rejection::DoNotCall) } else { Ok(()) }
+        if listed_by > changed_by.unwrap_or_default() { Err(Rejection::DoNotCall) } else { Ok(()) }
+    }
+
+    /// Applies the list to a command that the outbound gate has not seen, as below feature level 7.
+    fn screen_ungated_call(&self, number: &str, purpose: CallPurpose) -> Result<(), Rejection> {
+        // Extensions and emergency numbers cannot be listed, and must not wait for the assets.
+        if self.gated_number().is_some() || number.len() < super::DIGITS_MIN {
+            return Ok(());
+        }
+        self.screen_call(number, purpose, self.entry.screening.as_ref())
     }
 
     /// Rejects the current command's call to `number` if the list forbids it.
     pub(crate) fn check_do_not_call(&self, number: &str) -> Result<(), Rejection> {
-        // Extensions and emergency numbers cannot be listed, and must not wait for the assets.
-        match number.len() < super::DIGITS_MIN {
-            true => Ok(()),
-            false => self.screen_number(number, self.entry.screening),
-        }
+        self.screen_ungated_call(number, CallPurpose::Service)
     }
 
-    /// Rejects a campaign's call to `number` if the list forbids it in either scope. The command's
-    /// lookup covers the assets of both.
+    /// Rejects a campaign's call to `number` if the list forbids it in either scope.
     pub(crate) fn check_marketing_call(&self, number: &str) -> Result<(), Rejection> {
-        if let Some(state) = self.do_not_call() {
-            let revision = |hash| self.recent_do_not_call().get(&hash).map(|it| it.change.revision);
-            let hash = hash_number(state.key, number);
-            if revision(super::marketing_hash(hash)) > revision(hash) {
-                return Err(Rejection::DoNotCall);
-            }
-        }
-        self.check_do_not_call(number)
+        self.screen_ungated_call(number, CallPurpose::Marketing)
     }
 
     /// Returns whether `contact` is a campaign's attempt, which marketing entries forbid.
@@ -132,11 +107,20 @@ impl Centre {
     /// numbers, oldest first. Scans all contacts.
     pub fn pending_calls(&self) -> Vec<(&Contact, String)> {
         let pending = self.contacts.iter().filter(|contact| is_pending_call(contact));
-        let mut calls: Vec<_> = pending
-            .filter_map(|it| Some((it, number_to_dial(it.channel, &it.attributes)?)))
-            .collect();
+        let mut calls: Vec<_> =
+            pending.filter_map(|it| Some((it, self.pending_number(it)?))).collect();
         calls.sort_unstable_by_key(|(contact, _)| contact.seq);
         calls
+    }
+
+    fn pending_number(&self, contact: &Contact) -> Option<String> {
+        let written = number_to_dial(contact.channel, &contact.attributes)?;
+        if !self.supports_level(level::OUTBOUND_GATE) {
+            return Some(written);
+        }
+        // The number is not in E.164 if it predates the numbering plan, or if there is none.
+        let full = self.number_plan_at(Some(contact.site)).and_then(|it| it.in_full(&written));
+        Some(full.unwrap_or_else(|| plain(&written).into_owned()))
     }
 
     /// Closes a callback or an outbound call, unless it has reached its customer.

@@ -525,7 +525,8 @@ impl GatewayToml {
         let seconds = |given: Option<TomlDuration>, default: u64| {
             given.map_or(Duration::from_secs(default), |span| span.0)
         };
-        let trunk = self.trunk.validate(&self.numbers, outside.is_some())?;
+        let numbers = self.numbers.for_connector(site.as_str());
+        let trunk = self.trunk.validate(&numbers, outside.is_some())?;
         let mut flows = BTreeMap::new();
         for (number, flow) in self.flows {
             if !is_keypad_number(&number) || self.queues.contains_key(&number) {
@@ -543,7 +544,7 @@ impl GatewayToml {
             asterisk,
             has_transfer_fix: false,
             prompts_listen: None,
-            numbers: self.numbers,
+            numbers,
             phones: PhoneRoutes {
                 sites,
                 outside,

@@ -30,21 +30,13 @@ enum FormatToml {
 }
 
 impl FormatToml {
-    fn compile(self, plan: &NumberPlan) -> Result<NumberFormat, String> {
-        let abroad = ("+".to_owned(), plan.international.clone());
-        Ok(NumberFormat(match (self, &plan.country) {
-            (Self::E164, _) => Vec::new(),
-            (Self::Digits, _) => vec![("+".to_owned(), String::new())],
-            (_, None) => {
-                return Err(
-                    "the trunk's national and international formats need `numbers.country`".into(),
-                );
-            }
-            (Self::International, _) => vec![abroad],
-            (Self::National, Some(country)) => {
-                vec![(format!("+{country}"), plan.national.clone()), abroad]
-            }
-        }))
+    fn compile(self, plan: &NumberPlan) -> NumberFormat {
+        match self {
+            Self::E164 => NumberFormat::E164,
+            Self::Digits => NumberFormat::Digits,
+            Self::International => NumberFormat::International(plan.clone()),
+            Self::National => NumberFormat::National(plan.clone()),
+        }
     }
 }
 
@@ -76,8 +68,8 @@ impl TrunkToml {
             channels: self.channels.and_then(NonZeroU32::new),
             inbound_reserve: self.inbound_reserve,
             calls_per_second: self.calls_per_second.and_then(NonZeroU32::new),
-            number_format: self.number_format.compile(plan)?,
-            caller_id_format: self.caller_id_format.compile(plan)?,
+            number_format: self.number_format.compile(plan),
+            caller_id_format: self.caller_id_format.compile(plan),
             caller_id_header: self.caller_id_header.as_deref().map(parse_header).transpose()?,
         })
     }

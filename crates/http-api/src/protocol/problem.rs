@@ -343,7 +343,9 @@ fn status_of(code: &str) -> StatusCode {
     match code {
         "malformed" | "invalid-id" | "invalid-label" | "invalid-attributes" | "out-of-range"
         | "named-twice" | "reserved-name" | "invalid-config" | "unknown" | "no-site"
-        | "channel-not-taken" | "incomplete-number" => StatusCode::UNPROCESSABLE_ENTITY,
+        | "channel-not-taken" | "incomplete-number" | "impossible-number" | "premium-number" => {
+            StatusCode::UNPROCESSABLE_ENTITY
+        }
         "do-not-call-stale" => StatusCode::SERVICE_UNAVAILABLE,
         "not-permitted" | "out-of-scope" | "own-review" => StatusCode::FORBIDDEN,
         _ => StatusCode::CONFLICT,

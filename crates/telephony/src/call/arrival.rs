@@ -13,7 +13,7 @@ use proto::stored::v1 as stored;
 use proto::stored::v1::contact_command::{BridgeFailed, Command};
 use proto::stored::v1::work_command as work;
 use upstream::contact::{CALLBACK_ATTRIBUTE, decode_attributes};
-use upstream::numbers::{is_callback_number, is_keypad_number};
+use upstream::numbers::is_keypad_number;
 
 use super::customer::{Customer, CustomerOrigin};
 use super::pbx_state::ChannelAudio;
@@ -80,6 +80,8 @@ pub struct Arrival {
     pub(super) announcement: u32,
     /// Whether the call is a redial, whose caller is identified only by the caller id.
     pub(super) is_unverified: bool,
+    /// Whether an agent paused the caller's recording before this contact began.
+    pub(super) is_recording_paused: bool,
 }
 
 impl Arrival {
@@ -103,6 +105,7 @@ impl Arrival {
             name: channel.caller.name.clone(),
             language: channel.language(),
             introduction: Introduction::of(channel),
+            is_recording_paused: super::pause_marker::is_marked(channel),
             ..Self::default()
         };
         let variables = channel
@@ -130,6 +133,8 @@ impl Arrival {
             // Normalise the callback number, since another site may dial it.
             let value = match name == CALLBACK_ATTRIBUTE {
                 true => numbers.callback_number(&value).unwrap_or(value),
+                // Attributes are stored, and the dial plan may have read this value from the keypad.
+                false if ivr::is_payment_card(&value) => format!("****{}", &value[value.len() - 4..]),
                 false => value,
             };
             let with_it = bytes + name.len() + value.len() + 8;
@@ -171,7 +176,8 @@ impl Arrival {
     /// Returns whether there is a number and a trunk to call the customer back.
     pub fn can_be_called_back(&self, context: &CallContext) -> bool {
         let number = self.callback_number();
-        is_callback_number(number) && context.config.phones.external_endpoint(number).is_some()
+        context.config.numbers.may_call_back(number)
+            && context.config.phones.external_endpoint(number).is_some()
     }
 
     /// Returns the attributes that the contact would have, by name.

@@ -13,6 +13,7 @@ use std::time::Duration;
 
 use acd::PromptId;
 use acd::features::campaigns::limits;
+use acd::features::channels::ChannelKind;
 use client::{ClientError, Committed};
 use proto::stored::v1::BridgeFailure;
 
@@ -112,7 +113,21 @@ impl Call {
     /// Returns the caller ID that the customer sees.
     pub(super) fn outbound_caller_id(&self) -> Option<String> {
         let of_campaign = self.campaign.dialling.as_ref().map(|it| format!("<{}>", it.caller_id));
-        of_campaign.or_else(|| self.context.config.phones.caller_id.clone())
+        let configured = || self.context.config.phones.caller_id.clone();
+        of_campaign.or_else(configured).or_else(|| Some(format!("<{}>", self.centre_number()?)))
+    }
+
+    /// Returns the number that the customer dialled, or else a number of the call's queue.
+    fn centre_number(&self) -> Option<String> {
+        let config = &self.context.config;
+        let listing = config.channels.current().unwrap_or_default();
+        let of_queue = listing.configs().filter(|it| it.queue == self.arrival.queue);
+        let of_queue = of_queue.filter_map(|channel| match &channel.kind {
+            Some(ChannelKind::Phone(phone)) => Some(&phone.number),
+            _ => None,
+        });
+        let numbers = [&self.arrival.dialled].into_iter().chain(of_queue);
+        numbers.map(|it| config.numbers.normalise_caller_id(it)).find(|it| it.starts_with('+'))
     }
 
     pub(super) fn customer_ring_timeout(&self) -> Duration {

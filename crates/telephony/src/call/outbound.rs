@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use proto::stored::v1 as stored;
-use upstream::numbers::{is_callback_number, is_dialable};
+use upstream::numbers::is_dialable;
 
 use super::customer::Customer;
 use super::leg::{AcceptStage, Leg, LegStage};
@@ -80,7 +80,7 @@ impl Call {
     pub(super) fn can_dial(&self, number: &str) -> bool {
         match self.kind {
             CallKind::Outbound(_) => is_dialable(number),
-            _ => is_callback_number(number),
+            _ => self.context.config.numbers.may_call_back(number),
         }
     }
 }

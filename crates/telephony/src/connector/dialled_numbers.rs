@@ -21,8 +21,12 @@ impl Connector {
     pub(super) fn on_route_lookup(&mut self, number: &str, channel: &Channel) {
         let config = &self.context.config;
         if let Some(listing) = config.channels.current() {
-            let route = find_route(&listing, number)
-                .or_else(|| find_route(&listing, &config.numbers.normalise_caller_id(number)));
+            let in_full = |number: &str| config.numbers.normalise_caller_id(number);
+            let (digits, full) = (number.trim_start_matches('+'), in_full(number));
+            // A channel may have its number in national form, or without the `+`.
+            let route = find_route(&listing, |it| it == digits)
+                .or_else(|| find_route(&listing, |it| it == full.trim_start_matches('+')))
+                .or_else(|| find_route(&listing, |it| in_full(it) == full));
             if route.is_none() {
                 tracing::warn!(number, "the dialled number has no channel");
             }
@@ -36,9 +40,8 @@ impl Connector {
     }
 }
 
-fn find_route(listing: &ChannelListing, number: &str) -> Option<String> {
-    let channel =
-        listing.configs().find(|it| dialled_digits(it) == Some(number.trim_start_matches('+')))?;
+fn find_route(listing: &ChannelListing, is_dialled: impl Fn(&str) -> bool) -> Option<String> {
+    let channel = listing.configs().find(|it| dialled_digits(it).is_some_and(&is_dialled))?;
     let Some(ChannelKind::Phone(phone)) = &channel.kind else { return None };
     Some(format!("{}/{}", channel.queue, phone.flow()))
 }

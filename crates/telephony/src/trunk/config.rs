@@ -2,6 +2,8 @@
 
 use std::num::NonZeroU32;
 
+use upstream::numbers::NumberPlan;
+
 /// The limits and formats of a trunk. The default has no limits, and sends E.164.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct TrunkConfig {
@@ -16,15 +18,36 @@ pub struct TrunkConfig {
     pub caller_id_header: Option<(String, String)>,
 }
 
-/// Replacements for the start of a number in E.164, of which the first match applies.
+/// The form in which a carrier expects numbers.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct NumberFormat(pub Vec<(String, String)>);
+pub enum NumberFormat {
+    #[default]
+    E164,
+    /// E.164 without the `+`.
+    Digits,
+    /// With the plan's international prefix.
+    International(NumberPlan),
+    /// With the plan's national prefix, and foreign numbers with its international prefix.
+    National(NumberPlan),
+}
 
 impl NumberFormat {
+    /// Converts a number in E.164. Other numbers are unchanged.
     pub fn apply(&self, number: &str) -> String {
-        let replaced =
-            self.0.iter().find_map(|(old, new)| Some([new, number.strip_prefix(old)?].concat()));
-        replaced.unwrap_or_else(|| number.to_owned())
+        let Some(digits) = number.strip_prefix('+') else { return number.to_owned() };
+        let plan = match self {
+            Self::E164 => return number.to_owned(),
+            Self::Digits => return digits.to_owned(),
+            Self::International(plan) | Self::National(plan) => plan.current(),
+        };
+        let Some(plan) = plan else {
+            tracing::error!("the trunk's number format needs the centre's country; sending E.164");
+            return number.to_owned();
+        };
+        match (self, digits.strip_prefix(&plan.country)) {
+            (Self::National(_), Some(national)) => plan.national + national,
+            _ => plan.international + digits,
+        }
     }
 }
 

@@ -61,7 +61,7 @@ async fn numbers_are_completed_by_the_node_and_erased_with_their_old_spelling() 
     const MUNICH: &str = "+498921800";
     const AT_LEVEL_4: &str = "+493008921800";
     let plan = NumberPlan { area: "30".into(), local_digits: 8, ..NumberPlan::new("49") };
-    i18n::numbers::preload_metadata(&plan);
+    i18n::numbers::preload_metadata();
     let centre = TestCentre::open("").await;
     let mut settings = WholeSettings::default();
     settings.options.numbers = Some(plan);

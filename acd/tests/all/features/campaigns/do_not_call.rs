@@ -10,9 +10,9 @@ use super::*;
 use crate::cluster::islands::{enable_island_mode, merge, partition};
 use crate::state_machine::snapshots::restored;
 
-const KEY: u128 = 0x0001_0203_0405_0607_0809_0a0b_0c0d_0e0f;
+pub(super) const KEY: u128 = 0x0001_0203_0405_0607_0809_0a0b_0c0d_0e0f;
 
-fn scene_with_key() -> Scene {
+pub(super) fn scene_with_key() -> Scene {
     let mut s = scene(DialMode::Progressive);
     s.apply_ok("node-1", DoNotCallCommand::SetKey { key: KEY });
     s.apply_ok("node-2", DoNotCallCommand::SetKey { key: 1 });
@@ -80,8 +80,7 @@ fn bulk_list_needs_a_current_screening_and_yields_to_a_later_removal() {
     let current = s.centre.do_not_call().unwrap().assets_revision;
     let try_dial = |s: &mut Scene, assets_revision, listed_by| {
         let submission = Submission::new(principal("node-1"), order(s, 0, false).into());
-        assert_eq!(s.centre.number_to_screen(&submission), Some(number(0).to_string()));
-        let screening = Some(Screening { assets_revision, listed_by });
+        let screening = Some(Screening { assets_revision, listed_by, dialled: None });
         s.submit(Submission { screening, ..submission }).err().map(|it| it.code().to_owned())
     };
     assert_eq!(dial_error(&mut s, 0, false), "do-not-call-stale");
@@ -118,4 +117,18 @@ fn marketing_entry_stops_only_campaigns_and_never_weakens_another() {
     s.apply_ok("olena", marketing(0));
     assert_eq!(s.centre.pending_calls().len(), 1);
     assert_eq!(s.refused("desk", request("blocked", 1, None)).code(), "do-not-call");
+}
+
+#[test]
+fn agent_can_record_an_objection_after_wrap_up_has_ended() {
+    let mut s = scene_with_key();
+    s.enqueue(caller("call", 0), "kyiv");
+    s.connect("call");
+    s.hang_up("call", "kyiv");
+    s.advance(seconds(60));
+    assert!(s.centre.contact(&contact("call")).is_none());
+    s.apply_ok("anna", add(0));
+    assert!(s.centre.screen_number(number(0).as_str(), None).is_err());
+    s.advance(Millis::minutes(5));
+    assert_eq!(s.refused("anna", add(1)).code(), "not-permitted");
 }

@@ -252,3 +252,20 @@ fn site_without_trunk_does_not_ring_agent_for_callback() {
     scenario.ring(7, "anna", true);
     assert_eq!(scenario.take_actions(), ["tell BRIDGE_FAILURE_NO_LINE"]);
 }
+
+#[test]
+fn callback_shows_the_number_that_the_customer_dialled() {
+    let mut scenario = Scenario::waiting();
+    scenario.call.arrival.dialled = "600".into();
+    assert_eq!(scenario.call.outbound_caller_id(), None);
+    scenario.call.arrival.dialled = "+380442223344".into();
+    assert_eq!(scenario.call.outbound_caller_id().as_deref(), Some("<+380442223344>"));
+}
+
+#[test]
+fn premium_number_is_not_called_back() {
+    let mut scenario = Scenario::waiting();
+    assert!(scenario.call.can_call_back());
+    scenario.call.set_callback_number(Some("+380900212345".into()));
+    assert!(!scenario.call.can_call_back() && !scenario.call.can_dial("+380900212345"));
+}

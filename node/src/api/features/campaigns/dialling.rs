@@ -5,10 +5,13 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use acd::command::CallPurpose;
 use acd::features::campaigns::{CallListPart, Campaign};
 use acd::ids::CampaignId;
+use acd::level;
 use dialler::{Planner, Situation};
 use futures::future::join_all;
+use i18n::numbers::classify;
 use openraft_rt::AsyncRuntime;
 
 use super::running;
@@ -73,13 +76,14 @@ async fn dial<RT: AsyncRuntime>(
 ) -> Result<(), Failure> {
     let index = node.state().do_not_call_index();
     let now = node.now();
-    let (situation, recent) = {
+    let (situation, recent, allowed) = {
         let view = node.state().view();
         let centre = view.centre();
         let campaign = centre.campaign(id).filter(|_| index.is_current(centre.do_not_call()));
         (
             campaign.and_then(|it| Situation::of(centre, it, now)),
             centre.recent_do_not_call().clone(),
+            (centre.version() >= level::OUTBOUND_GATE).then(|| centre.allowed_prefixes().clone()),
         )
     };
     let Some(situation) = situation else { return Ok(()) };
@@ -90,8 +94,14 @@ async fn dial<RT: AsyncRuntime>(
         return Ok(());
     };
     let plan = move || {
-        let commands =
-            cached.planner.plan(&situation, |number| index.check(number, &recent).listed);
+        // A row that the outbound gate would reject is excluded, instead of being ordered again.
+        let is_forbidden = |number: &str| {
+            let Some(allowed) = &allowed else { return false };
+            classify(None, number)
+                .is_some_and(|it| it.check(CallPurpose::Marketing, allowed).is_err())
+        };
+        let is_blocked = |number: &str| index.check(number, &recent).listed || is_forbidden(number);
+        let commands = cached.planner.plan(&situation, is_blocked);
         Ok((cached, commands))
     };
     let (cached, commands) = compute::<RT, _>(plan).await?;

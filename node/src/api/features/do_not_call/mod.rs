@@ -29,6 +29,7 @@ use crate::api::auth::permissions::AccessRule::AnyOf;
 use crate::api::auth::permissions::ScopePolicy::{Commands, Denied, Irrelevant};
 use crate::api::auth::permissions::{ApiKeyUse, Method, READERS};
 use crate::api::commands::administration::AdministrationService;
+use crate::api::common::audit_reason::check_reason;
 use crate::api::common::intake::{Intake, authenticated_caller, caller};
 use crate::api::context::ServiceContext;
 use crate::api::reads::service::{ReadsService, Viewer};
@@ -134,6 +135,11 @@ impl<RT: AsyncRuntime> DoNotCall for DoNotCallService<RT> {
     ) -> Result<Response<api::Answer>, Status> {
         let caller = authenticated_caller(&message)?;
         let api::ChangeDoNotCallRequest { request, reason, change } = message.into_inner();
+        if let Some(Change::Add(number) | Change::AddMarketing(number) | Change::Remove(number)) =
+            &change
+        {
+            check_reason(reason.as_deref(), &[number])?;
+        }
         let command = match self.command_for(change).await {
             Ok(command) => Group::DoNotCall(stored::DoNotCallCommand { command: Some(command) }),
             Err(failure) => return Ok(failure.response()),

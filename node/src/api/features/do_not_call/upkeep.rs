@@ -1,5 +1,5 @@
-//! Keeps each node's index current. The leader also archives single entries, and withdraws the
-//! pending calls that a bulk list forbids.
+//! Keeps each node's index current. The leader also creates the list's key, archives single
+//! entries, and withdraws the pending calls that a bulk list forbids.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -9,13 +9,14 @@ use acd::contact::Contact;
 use acd::features::do_not_call::DoNotCallCommand;
 use acd::features::do_not_call::limits::{ARCHIVE_AT, WITHDRAWN_AT_ONCE_MAX};
 use acd::ids::Revision;
+use acd::{Centre, level};
 use dialler::do_not_call::{DoNotCallIndex, encode_archive};
 use openraft_rt::AsyncRuntime;
 
-use crate::api::features::outbound::{Failure, compute, is_cluster_leader, submit};
+use crate::api::features::outbound::{Failure, compute, ensure_key, is_cluster_leader, submit};
 use crate::node::Node;
 
-/// Interval between comparisons of the index with the state. Calls are rejected while they differ.
+/// Minimum interval between comparisons of the index with the state. Calls are rejected while they differ.
 const CHECK_INTERVAL: Duration = Duration::from_millis(200);
 const RETRY_DELAY: Duration = Duration::from_secs(2);
 
@@ -24,19 +25,29 @@ pub(super) async fn run<RT: AsyncRuntime>(node: Node<RT>) {
     let mut swept = Revision::default();
     loop {
         let applied = node.state().next_applied();
-        let has_list = node.state().view().centre().do_not_call().is_some();
-        if !has_list {
-            applied.await;
-        }
         if let Err(error) = step(&node, &mut swept).await {
             tracing::warn!(%error, "failed to update the do-not-call index; will retry");
             RT::sleep(RETRY_DELAY).await;
+        } else {
+            // A new leader also begins with an entry.
+            applied.await;
         }
         RT::sleep(CHECK_INTERVAL).await;
     }
 }
 
+/// Returns whether the list lacks the key with which an island would record objections. Only a
+/// centre with a connector has calls.
+fn needs_key(centre: &Centre) -> bool {
+    centre.version() >= level::OUTBOUND_GATE
+        && centre.do_not_call().is_none()
+        && centre.connectors().next().is_some()
+}
+
 async fn step<RT: AsyncRuntime>(node: &Node<RT>, swept: &mut Revision) -> Result<(), Failure> {
+    if needs_key(node.state().view().centre()) && is_cluster_leader(node) {
+        ensure_key(node).await?;
+    }
     let (revision, recent) = {
         let view = node.state().view();
         let Some(list) = view.centre().do_not_call() else { return Ok(()) };

@@ -147,6 +147,7 @@ pub fn rules_to_wire(centre: &Centre) -> api::GetRulesResponse {
                 plan: Some(number_plan_to_stored(plan)),
             })
             .collect(),
+        allowed_prefixes: centre.allowed_prefixes().as_slice().to_vec(),
         is_recording_retention_suspended: centre.is_recording_retention_suspended(centre.now()),
         ..agent_codes(centre)
     }

@@ -35,7 +35,10 @@ fn dialled_number_reaches_its_queue_or_flow() {
     with_asterisk(async || {
         let centre = PhoneFixture::bootstrap_centre("numbers");
         let file = centre.file("channels.toml");
-        fs::write(&file, centre.cli().run_ok(&["config", "export"]) + CHANNELS).unwrap();
+        let config = centre.cli().run_ok(&["config", "export"]);
+        let config =
+            config.replace("[settings]\n", "[settings]\nnumbers = { country = \"380\" }\n");
+        fs::write(&file, config + CHANNELS).unwrap();
         centre.cli().run_ok(&["apply", "-f", &file, "--yes"]);
         let kyiv = Asterisk::start(kyiv_config().substitute(
             "pjsip.conf",
@@ -45,7 +48,7 @@ fn dialled_number_reaches_its_queue_or_flow() {
         let connector = centre.start_connector_with("kyiv", &kyiv, "");
         let (ann, anna) = (kyiv.caller("ann"), kyiv.phone("anna"));
         anna.call("*45").until_ended().await;
-        for number in ["380441110001", "7002", "600"] {
+        for number in ["380441110001", "0441110001", "00380441110001", "7002", "600"] {
             let call = ann.call(number);
             let rings = anna.next_incoming_call().await;
             rings.answer();

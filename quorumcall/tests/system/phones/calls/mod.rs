@@ -9,6 +9,7 @@ mod flow_destinations;
 mod ivr;
 mod one_call;
 pub mod outbound;
+mod outbound_gate;
 mod outcomes;
 mod pbx_features;
 pub mod prompts;
