@@ -12,6 +12,8 @@ import {language} from './texts.js'
 
 /** The property of `window` that holds the latest script element's data attributes, once the widget has started. */
 const SCRIPT_DATA = Symbol.for('quorumcall.chat')
+/** The event by which a later run of the script reports that `data-identity` may have changed. */
+const SCRIPT_RUN = 'quorumcall-chat-script'
 const page = /** @type {{[SCRIPT_DATA]?: DOMStringMap}} */ (window)
 
 /**
@@ -33,7 +35,7 @@ export async function start({inbox, path, others, hasOfflineForm, hasVisitorForm
   // Release 0.1.5 marks its instance only by the element.
   const isStarted = page[SCRIPT_DATA] || document.querySelector('quorumcall-chat')?.shadowRoot
   page[SCRIPT_DATA] = dataset
-  if (isStarted) return
+  if (isStarted) return void dispatchEvent(new Event(SCRIPT_RUN))
 
   const {title, greeting, color = '', theme = 'auto', position = 'right'} = dataset
   const host = document.createElement('quorumcall-chat')
@@ -65,6 +67,7 @@ export async function start({inbox, path, others, hasOfflineForm, hasVisitorForm
   })
   chat.onChange = () => panel.render()
   if (dataset.sound !== 'off') chat.onUnseenReply = chime
+  addEventListener(SCRIPT_RUN, () => chat.checkUser())
   chat.checkUser()
   chat.resume()
 }
