@@ -11,13 +11,14 @@ use super::customer_table::{CustomerEntry, CustomerFork, stored_entity};
 use super::limits;
 use crate::apply::{Outcome, unknown_object};
 use crate::board::Board;
+use crate::channel::Channel;
 use crate::codec::stored::{Stored, malformed, stored_messages};
 use crate::config::limit;
 use crate::contact::Contact;
 use crate::customer_id::{canonical, is_withheld};
 use crate::event::ContactEvent;
 use crate::ids::{ContactId, PrincipalId, QueueId};
-use crate::record::{customer, is_valid_identifier};
+use crate::record::{ContactRecord, customer, is_valid_identifier};
 use crate::rejection::Rejection;
 use crate::reply::Reply;
 use crate::roles::{Role, Roles};
@@ -84,10 +85,21 @@ impl Contact {
     /// Returns the customer whose history the contact may reveal. `None` if the customer is
     /// anonymous, or has only claimed an address.
     pub fn established_customer(&self) -> Option<String> {
-        let is_claimed =
-            !self.channel.needs_bridging() && self.attributes.value("unverified").is_some();
-        customer(self.channel, &self.attributes).filter(|_| !is_claimed)
+        established_customer(self.channel, &self.attributes)
     }
+}
+
+impl ContactRecord {
+    /// Returns the customer to whom other ids may be linked. `None` if the customer is anonymous, or
+    /// has only claimed an address.
+    pub fn established_customer(&self) -> Option<String> {
+        established_customer(self.channel, &self.attributes)
+    }
+}
+
+fn established_customer(channel: Channel, attributes: &Attributes) -> Option<String> {
+    let is_claimed = !channel.needs_bridging() && attributes.value("unverified").is_some();
+    customer(channel, attributes).filter(|_| !is_claimed)
 }
 
 pub(super) fn no_customer() -> Rejection {

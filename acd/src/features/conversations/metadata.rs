@@ -70,6 +70,7 @@ pub(super) fn of(command: &C) -> CommandMetadata<'_> {
         }
         C::LinkCustomer { contact, .. } => {
             customer_action("customer link", &[Role::Agent], contact)
+                .via_dedicated_method(INBOXES_ONLY)
         }
         C::UnlinkCustomer { contact } => customer_action(
             "customer unlink",

@@ -129,6 +129,7 @@ async fn find_contacts(context: RequestContext, query: Query) -> Result<Response
         shown["contact"] = json!(found.contact);
         shown["name"] = json!(found.name);
         shown["address"] = json!(found.address);
+        shown["customer"] = json!(found.customer);
         shown["duration_ms"] = json!(found.duration_ms);
         shown
     });

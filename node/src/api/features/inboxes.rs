@@ -58,12 +58,9 @@ impl<RT: AsyncRuntime> Inboxes for InboxesService<RT> {
         let api::SubmitInboxRequest { request, reason, mut command } = message.into_inner();
         if let Some(Command::LinkCustomer(link)) =
             command.as_mut().and_then(|it| it.command.as_mut())
+            && let Some(customer) = &mut link.customer
         {
-            let board = self.reads.node().state().view().centre().board();
-            link.customer = link
-                .customer
-                .take()
-                .map(|id| i18n::numbers::normalise_customer_id(&board, id.trim()));
+            *customer = self.messages.resolve_link_target(&caller.principal, customer).await?;
         }
         let Some(Command::Release(release)) = command.as_ref().and_then(|it| it.command.as_ref())
         else {

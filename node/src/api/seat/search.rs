@@ -216,6 +216,7 @@ fn summarise(
         summary: Some(past_contact(records, state, record)),
         name: attribute("name"),
         address,
+        customer: record.established_customer(),
         duration_ms: record.talk.0.saturating_add(record.hold.0),
     }
 }

@@ -10,7 +10,7 @@ import {dial} from './toolbar.js'
 
 /**
  * @typedef {import('./workspace.js').Workspace} Workspace
- * @typedef {import('./model.js').PastContact & {contact: string, name: string | null, address: string | null, duration_ms: number}} FoundContact
+ * @typedef {import('./model.js').PastContact & {contact: string, name: string | null, address: string | null, customer?: string | null, duration_ms: number}} FoundContact
  * @typedef {{contacts: FoundContact[], more: boolean, incomplete: boolean}} FoundContacts
  */
 

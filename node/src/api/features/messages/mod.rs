@@ -8,6 +8,7 @@ mod access;
 mod attachments;
 mod echoes;
 mod feed;
+mod link_targets;
 mod listing;
 mod origins;
 mod outbox;

@@ -4,6 +4,7 @@ mod browser;
 pub mod clients;
 mod failover;
 pub mod fixture;
+mod privacy;
 mod server;
 mod team;
 pub mod widget;

@@ -45,10 +45,10 @@ fn missed_chat_is_answered_linked_and_taken_over() {
     reply(&olha, "Sorry that we missed you");
     olha.click("button", "Name or link customer");
     olha.fill("textbox", "Name", "Vasyl");
-    olha.fill("textbox", "Same customer as (phone, e-mail or id)", "Vasyl@example.com");
+    olha.fill("textbox", "Same customer as", "Vasyl@example.com");
     olha.press("Enter");
-    olha.wait_for_all(&["No contacts were found."]);
-    olha.press("Enter");
+    olha.click("radio", "No earlier contacts");
+    olha.click("button", "Save");
     olha.wait_for_all(&["Linked"]);
     olha.wait_for_script("document.querySelector('.customer__name').textContent === 'Vasyl'");
 
