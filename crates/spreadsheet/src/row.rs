@@ -21,6 +21,8 @@ pub struct Row {
     pub covered: Vec<(usize, String)>,
     /// Whether the row is hidden or filtered out.
     pub is_hidden: bool,
+    /// Whether any of the row's text is struck through. Conditional formats are not evaluated.
+    pub is_struck: bool,
     /// The reason why the cells may be wrong. The importer must report the row.
     pub damage: Option<Damage>,
 }

@@ -1,5 +1,6 @@
 //! Tests of the reader, on files that the tests write.
 
+mod strikes;
 mod text;
 mod workbooks;
 mod writers;

@@ -14,6 +14,8 @@ pub(super) struct Cell<T> {
     pub text: T,
     pub value: Option<Value>,
     pub is_row_hidden: bool,
+    /// Whether any of the text is struck through.
+    pub is_struck: bool,
 }
 
 impl<T> Cell<T> {
@@ -24,6 +26,7 @@ impl<T> Cell<T> {
             text,
             value: self.value,
             is_row_hidden: self.is_row_hidden,
+            is_struck: self.is_struck,
         }
     }
 }
@@ -72,7 +75,9 @@ impl<'a> RowAssembler<'a> {
             if number != self.row.number {
                 self.flush()?;
                 (self.row.number, self.row.is_hidden) = (number, cell.is_row_hidden);
+                self.row.is_struck = false;
             }
+            self.row.is_struck |= cell.is_struck;
             self.set(cell.column as usize, text, cell.value);
         }
         check_limit(self.bytes, self.bytes_max)

@@ -74,6 +74,15 @@ impl<'a> Records<'a> {
 
     /// Reads a BIFF8 string of `length` UTF-16 units, and skips its formatting.
     pub fn unicode(&mut self, length: u32) -> Result<String, String> {
+        self.rich_unicode(length, |_| {})
+    }
+
+    /// Like [`Self::unicode`], but passes the font of each run of text to `on_font`.
+    pub fn rich_unicode(
+        &mut self,
+        length: u32,
+        mut on_font: impl FnMut(u32),
+    ) -> Result<String, String> {
         let mut flags = if length == 0 && !self.has_more() { 0 } else { self.u8()? };
         let runs = if flags & 8 == 0 { 0 } else { self.word()? };
         let phonetic_bytes = if flags & 4 == 0 { 0 } else { self.u32()? };
@@ -85,7 +94,13 @@ impl<'a> Records<'a> {
             }
             units.push(if flags & 1 == 0 { u16::from(self.u8()?) } else { self.word()? as u16 });
         }
-        self.skip(phonetic_bytes.saturating_add(4 * runs))?;
+        for _ in 0..runs {
+            let (start, font) = (self.word()?, self.word()?);
+            if start < length {
+                on_font(font);
+            }
+        }
+        self.skip(phonetic_bytes)?;
         Ok(String::from_utf16_lossy(&units))
     }
 }

@@ -9,6 +9,7 @@ mod biff;
 mod formats;
 mod ods;
 mod store;
+mod strikes;
 mod xls;
 mod xlsx;
 

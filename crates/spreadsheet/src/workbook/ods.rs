@@ -8,11 +8,14 @@ use jiff::SignedDuration;
 use super::archive::{Archive, TOKEN_BYTES_MAX, Tag, Xml};
 use super::assembler::Cell;
 use super::store::CellStore;
+use super::strikes::OdsStrikes;
 use super::{CommentBudget, Merge, Outline, SHEETS_MAX, check_limit};
 use crate::{COLUMNS_MAX, Value, excerpt};
 
 /// The part that holds all sheets.
 pub(super) const CONTENT: &str = "content.xml";
+/// The part that holds the named styles.
+const STYLES: &str = "styles.xml";
 /// The longest run of spaces that is kept.
 const SPACES_MAX: u32 = 64;
 
@@ -21,6 +24,9 @@ pub(super) fn load(
     outlines: &mut Vec<Outline>,
 ) -> Result<CellStore, String> {
     let mut loader = OdsLoader::default();
+    if archive.has(STYLES) {
+        archive.parse(STYLES, &mut |event| loader.strikes.on_event(event).map(|()| true))?;
+    }
     archive.parse(CONTENT, &mut |event| loader.on_event(event, outlines).map(|()| true))?;
     Ok(loader.store)
 }
@@ -31,6 +37,11 @@ struct OdsLoader {
     /// The style that is being defined, and the styles of hidden sheets.
     style: String,
     hidden_styles: BTreeSet<String>,
+    strikes: OdsStrikes,
+    /// The current sheet's columns whose default cell style is struck through.
+    struck_columns: BTreeSet<u32>,
+    /// Whether the current row's default cell style is struck through.
+    is_row_struck: bool,
     /// The depth within an element whose text is not displayed in a cell, such as a drawing.
     skipped_depth: usize,
     /// The text of the comment that is being read.
@@ -52,6 +63,8 @@ struct CellAttributes {
     columns_beside: u32,
     /// A Boolean or string value, which replaces the displayed text.
     literal: Option<String>,
+    /// Whether the cell's own style replaces its column's.
+    has_style: bool,
 }
 
 fn is_hidden(tag: Tag<'_>) -> bool {
@@ -60,6 +73,7 @@ fn is_hidden(tag: Tag<'_>) -> bool {
 
 impl OdsLoader {
     fn on_event(&mut self, event: Xml<'_>, outlines: &mut Vec<Outline>) -> Result<(), String> {
+        self.strikes.on_event(event)?;
         match event {
             Xml::Start(..) if self.skipped_depth > 0 => self.skipped_depth += 1,
             Xml::End(_) if self.skipped_depth > 0 => self.skipped_depth -= 1,
@@ -71,6 +85,7 @@ impl OdsLoader {
             Xml::Start("table-cell" | "covered-table-cell", tag) => self.start_cell(tag),
             Xml::Start("table-row", tag) => {
                 (self.cell.column, self.cell.is_row_hidden) = (0, is_hidden(tag));
+                self.is_row_struck = self.strikes.has(&tag.text("default-cell-style-name"));
                 self.row_start = self.store.current.len();
                 self.row_repeats = tag.number("number-rows-repeated").unwrap_or(1).max(1);
             }
@@ -82,11 +97,15 @@ impl OdsLoader {
                 if let Some(outline) = outlines.last_mut().filter(|_| is_hidden(tag)) {
                     outline.hide_columns(start, self.cell.column);
                 }
+                if self.strikes.has(&tag.text("default-cell-style-name")) {
+                    self.struck_columns.extend(start..self.cell.column.min(COLUMNS_MAX as u32));
+                }
             }
             Xml::Start("table", tag) => {
                 let is_hidden = self.hidden_styles.contains(&excerpt(&tag.text("style-name")));
                 Outline::add(outlines, &tag.text("name"), is_hidden)?;
                 self.cell = Cell::default();
+                self.struck_columns.clear();
             }
             Xml::End("table") => {
                 outlines.last_mut().into_iter().for_each(|it| self.store.end_sheet(it))
@@ -105,16 +124,25 @@ impl OdsLoader {
     }
 
     fn start_cell(&mut self, tag: Tag<'_>) {
-        let mut open =
-            CellAttributes { repeats: 1, rows_below: 0, columns_beside: 0, literal: None };
+        let mut open = CellAttributes {
+            repeats: 1,
+            rows_below: 0,
+            columns_beside: 0,
+            literal: None,
+            has_style: false,
+        };
         self.cell.text.clear();
-        self.cell.value = None;
+        (self.cell.value, self.cell.is_struck) = (None, self.is_row_struck);
         for (name, text) in tag.attributes() {
             let count = || text.parse::<u32>().unwrap_or(1).max(1);
             match name {
                 "number-columns-repeated" => open.repeats = count(),
                 "number-rows-spanned" => open.rows_below = count() - 1,
                 "number-columns-spanned" => open.columns_beside = count() - 1,
+                "style-name" => {
+                    open.has_style = true;
+                    self.cell.is_struck |= self.strikes.has(&tag.text(name));
+                }
                 "value" => self.cell.value = text.parse().ok().map(Value::Number),
                 "date-value" => self.cell.value = text.parse().ok().map(Value::DateTime),
                 "time-value" => {
@@ -143,6 +171,9 @@ impl OdsLoader {
             Xml::Start(..) if !self.is_in_paragraph => self.skipped_depth = 1,
             Xml::Start("s", tag) => {
                 text.extend((0..tag.number("c").unwrap_or(1).min(SPACES_MAX)).map(|_| ' '))
+            }
+            Xml::Start("span", tag) => {
+                self.cell.is_struck |= self.strikes.has(&tag.text("style-name"))
             }
             Xml::Start("tab", _) => text.push('\t'),
             Xml::Start("line-break", _) => text.push('\n'),
@@ -185,7 +216,9 @@ impl OdsLoader {
         }
         let cell = self.cell.with_text(self.store.strings.push(text)?);
         for column in (left..self.cell.column).take(COLUMNS_MAX + 1) {
-            self.store.push(Cell { column, ..cell })?;
+            let is_struck =
+                cell.is_struck || !open.has_style && self.struck_columns.contains(&column);
+            self.store.push(Cell { column, is_struck, ..cell })?;
         }
         if open.rows_below > 0 || open.columns_beside > 0 {
             let bottom =

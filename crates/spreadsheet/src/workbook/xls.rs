@@ -10,6 +10,7 @@ use super::assembler::Cell;
 use super::biff::{Records, malformed};
 use super::formats::Formats;
 use super::store::CellStore;
+use super::strikes::ExcelStrikes;
 use super::{CommentBudget, Merge, Outline, check_limit, unreadable, unsupported};
 
 const STREAM_BYTES_MAX: usize = 64 << 20;
@@ -19,6 +20,7 @@ const EOF: u16 = 0x000A;
 const NOTE: u16 = 0x001C;
 const DATE_1904: u16 = 0x0022;
 const FILE_PASS: u16 = 0x002F;
+const FONT: u16 = 0x0031;
 const CODE_PAGE: u16 = 0x0042;
 const OBJ: u16 = 0x005D;
 const COL_INFO: u16 = 0x007D;
@@ -76,6 +78,7 @@ fn read_stream(bytes: &[u8]) -> Result<Vec<u8>, String> {
 struct XlsLoader {
     store: CellStore,
     formats: Formats,
+    strikes: ExcelStrikes,
     is_biff8: bool,
     /// The encoding of BIFF5 strings.
     encoding: Option<&'static Encoding>,
@@ -116,7 +119,12 @@ impl XlsLoader {
                     let code = self.read_string(records, length)?;
                     self.formats.define(id, &code)?;
                 }
-                XF => self.formats.add_style(records.u32()? >> 16)?,
+                FONT => self.strikes.add_font(records.body.get(2).is_some_and(|it| it & 8 != 0))?,
+                XF => {
+                    let font = records.word()?;
+                    self.formats.add_style(records.word()?)?;
+                    self.strikes.add_style(font_position(font));
+                }
                 BOUND_SHEET => {
                     let (offset, [state, kind, length]) = (records.u32()?, records.bytes()?);
                     if kind == 0 {
@@ -132,8 +140,12 @@ impl XlsLoader {
                     records.skip(8)?;
                     while records.has_more() {
                         let length = records.word()?;
-                        self.shared_strings =
-                            self.store.strings.push(&records.unicode(length)?)? + 1;
+                        let mut is_struck = false;
+                        let text = records.rich_unicode(length, |font| {
+                            is_struck |= self.strikes.has_font(font_position(font));
+                        })?;
+                        self.shared_strings = self.store.strings.push(&text)? + 1;
+                        self.strikes.strings.push(is_struck);
                     }
                 }
                 _ => {}
@@ -160,15 +172,20 @@ impl XlsLoader {
         if records.advance()? != BOF {
             return Err(malformed());
         }
-        let (mut depth, mut hidden_rows) = (1, BTreeSet::new());
+        let (mut depth, mut hidden_rows, mut struck_rows) = (1, BTreeSet::new(), BTreeSet::new());
         while depth > 0 {
             match records.advance()? {
                 BOF => depth += 1,
                 EOF => depth -= 1,
                 // An embedded chart has cell records of its own.
                 _ if depth > 1 => {}
-                ROW if records.body.get(12).is_some_and(|flags| flags & 0x20 != 0) => {
-                    hidden_rows.insert(records.word()?);
+                ROW => {
+                    let byte = |at: usize| records.body.get(at).copied().map_or(0, usize::from);
+                    let (flags, style) = (byte(12), (byte(15) << 8 | byte(14)) & 0xFFF);
+                    let row = records.word()?;
+                    hidden_rows.extend((flags & 0x20 != 0).then_some(row));
+                    let is_struck = flags & 0x80 != 0 && self.strikes.has_style(style);
+                    struck_rows.extend(is_struck.then_some(row));
                 }
                 COL_INFO if records.body.get(8).is_some_and(|flags| flags & 1 != 0) => {
                     outline.hide_columns(records.word()?, records.word()? + 1);
@@ -193,10 +210,10 @@ impl XlsLoader {
                 _ => {}
             }
         }
-        self.store
-            .current
-            .iter_mut()
-            .for_each(|cell| cell.is_row_hidden = hidden_rows.contains(&cell.row));
+        for cell in &mut self.store.current {
+            cell.is_row_hidden = hidden_rows.contains(&cell.row);
+            cell.is_struck |= struck_rows.contains(&cell.row);
+        }
         self.store.end_sheet(outline);
         self.object_texts.clear();
         Ok(())
@@ -246,9 +263,13 @@ impl XlsLoader {
     fn read_cell(&mut self, kind: u16, records: &mut Records<'_>) -> Result<(), String> {
         (self.cell.row, self.cell.column) = (records.word()?, records.word()?);
         let style = records.word()?;
+        self.cell.is_struck = self.strikes.has_style(style as usize);
         match kind {
             LABEL_SST => match records.u32()? {
-                index if index < self.shared_strings => self.store.push(self.cell.with_text(index)),
+                index if index < self.shared_strings => {
+                    self.cell.is_struck |= self.strikes.has_string(index);
+                    self.store.push(self.cell.with_text(index))
+                }
                 _ => Err(malformed()),
             },
             NUMBER => self.push_number(style, f64::from_le_bytes(records.bytes()?)),
@@ -276,6 +297,12 @@ impl XlsLoader {
     fn read_label(&mut self, records: &mut Records<'_>) -> Result<(), String> {
         let length = records.word()?;
         let text = self.read_string(records, length)?;
+        // An `RString` ends with a count, then each run's start and font: words in BIFF8, else bytes.
+        let width = 1 + usize::from(self.is_biff8);
+        let fonts = records.body.chunks_exact(width).skip(2).step_by(2);
+        let mut fonts =
+            fonts.map(|it| it.iter().rfold(0, |font, byte| font << 8 | u32::from(*byte)));
+        self.cell.is_struck |= fonts.any(|font| self.strikes.has_font(font_position(font)));
         self.push_text(&text)
     }
 
@@ -288,8 +315,14 @@ impl XlsLoader {
         let mut text = String::new();
         let value = Some(self.formats.display(number, style as usize, &mut text));
         let text = self.store.strings.push(&text)?;
-        self.store.push(Cell { value, ..self.cell.with_text(text) })
+        let is_struck = self.strikes.has_style(style as usize);
+        self.store.push(Cell { value, is_struck, ..self.cell.with_text(text) })
     }
+}
+
+/// Converts a font's index to its position among the `Font` records. Index 4 does not exist.
+fn font_position(index: u32) -> u32 {
+    index - u32::from(index > 4)
 }
 
 fn boolean_or_error(code: u8, is_error: bool) -> &'static str {

@@ -8,6 +8,7 @@ use super::archive::{Archive, ELEMENTS_MAX, TOKEN_BYTES_MAX, Tag, Xml, entry_key
 use super::assembler::{Cell, RowAssembler};
 use super::formats::Formats;
 use super::store::StringTable;
+use super::strikes::{ExcelStrikes, is_strike_on};
 use super::{CommentBudget, MERGES_MAX, Merge, Outline, check_limit, unreadable, unsupported};
 use crate::Value;
 
@@ -21,6 +22,7 @@ pub(super) struct Xlsx<'a> {
     sheet_paths: Vec<String>,
     strings: StringTable,
     formats: Formats,
+    strikes: ExcelStrikes,
 }
 
 /// The type and the target path of a part's relationships, by id.
@@ -87,36 +89,43 @@ impl<'a> Xlsx<'a> {
         })?;
         scan_sheets(&archive, &sheet_paths, outlines)?;
         read_comments(&archive, &sheet_paths, outlines)?;
+        let mut strikes = ExcelStrikes::default();
         if let Some(path) = parts.find(&archive, "/styles", "xl/styles.xml") {
-            read_styles(&archive, path, &mut formats)?;
+            read_styles(&archive, path, &mut formats, &mut strikes)?;
         }
         let (mut strings, mut content) = (StringTable::default(), CellContent::default());
         if let Some(path) = parts.find(&archive, "/sharedStrings", "xl/sharedStrings.xml") {
             archive.parse(path, &mut |event| {
                 match event {
-                    Xml::Start("si", _) => content.text.clear(),
-                    Xml::End("si") => _ = strings.push(content.unescaped())?,
+                    Xml::Start("si", _) => content.clear(),
+                    Xml::End("si") => {
+                        strings.push(content.unescaped())?;
+                        strikes.strings.push(content.has_strike);
+                    }
                     _ => content.on_event(event)?,
                 }
                 Ok(true)
             })?;
         }
-        Ok(Self { archive, sheet_paths, strings, formats })
+        Ok(Self { archive, sheet_paths, strings, formats, strikes })
     }
 
     pub fn read(&self, sheet: usize, rows: &mut RowAssembler<'_>) -> Result<(), String> {
         let (mut cell, mut content) = (Cell::<()>::default(), CellContent::default());
-        let path = &self.sheet_paths[sheet];
+        let (path, mut is_row_struck) = (&self.sheet_paths[sheet], false);
         self.archive.parse(path, &mut |event| {
             match event {
                 Xml::Start("row", tag) => {
-                    (cell.column, cell.is_row_hidden) = (0, false);
+                    (cell.column, cell.is_row_hidden, is_row_struck) = (0, false, false);
                     for (name, value) in tag.attributes() {
                         match (name, &*value) {
                             ("r", number) => {
                                 cell.row = parse_row(number).ok_or_else(|| unreadable(path))?
                             }
                             ("hidden", "1" | "true") | ("ht", "0") => cell.is_row_hidden = true,
+                            ("s", style) => {
+                                is_row_struck = self.strikes.has_style(style.parse().unwrap_or(0))
+                            }
                             _ => {}
                         }
                     }
@@ -136,6 +145,7 @@ impl<'a> Xlsx<'a> {
                     }
                 }
                 Xml::End("c") => {
+                    cell.is_struck = is_row_struck || self.is_struck(&content);
                     let (text, value) =
                         self.display(&mut content).ok_or_else(|| unreadable(path))?;
                     rows.push(Cell { value, ..cell.with_text(text) })?;
@@ -147,6 +157,13 @@ impl<'a> Xlsx<'a> {
             }
             Ok(!rows.is_done)
         })
+    }
+
+    fn is_struck(&self, content: &CellContent) -> bool {
+        let is_struck_string = |index: u32| self.strikes.has_string(index);
+        content.has_strike
+            || self.strikes.has_style(content.style)
+            || content.kind == "s" && content.text.trim().parse().is_ok_and(is_struck_string)
     }
 
     /// Returns a cell's text and value, or `None` if it refers to a missing shared string.
@@ -176,6 +193,8 @@ struct CellContent {
     style: usize,
     text: String,
     has_formula: bool,
+    /// Whether a run of rich text is struck through.
+    has_strike: bool,
     is_in_text: bool,
     /// Phonetic guides are not part of the text.
     is_in_phonetic: bool,
@@ -185,7 +204,7 @@ impl CellContent {
     fn clear(&mut self) {
         self.kind.clear();
         self.text.clear();
-        (self.style, self.has_formula) = (0, false);
+        (self.style, self.has_formula, self.has_strike) = (0, false, false);
     }
 
     fn on_event(&mut self, event: Xml<'_>) -> Result<(), String> {
@@ -195,6 +214,7 @@ impl CellContent {
             Xml::End("v" | "t") => self.is_in_text = false,
             Xml::Start("is", _) => self.text.clear(),
             Xml::Start("f", _) => self.has_formula = true,
+            Xml::Start("strike", tag) => self.has_strike |= is_strike_on(tag),
             Xml::Start("rPh", _) => self.is_in_phonetic = true,
             Xml::End("rPh") => self.is_in_phonetic = false,
             Xml::Text(text) if self.is_in_text => self.text.push_str(text),
@@ -224,8 +244,14 @@ impl CellContent {
     }
 }
 
-fn read_styles(archive: &Archive<'_>, path: &str, formats: &mut Formats) -> Result<(), String> {
+fn read_styles(
+    archive: &Archive<'_>,
+    path: &str,
+    formats: &mut Formats,
+    strikes: &mut ExcelStrikes,
+) -> Result<(), String> {
     let (mut is_in_formats, mut is_in_styles) = (false, false);
+    let (mut is_in_fonts, mut is_font_struck) = (false, false);
     archive.parse(path, &mut |event| {
         let id = |tag: Tag<'_>| tag.number("numFmtId").unwrap_or(0);
         match event {
@@ -234,7 +260,14 @@ fn read_styles(archive: &Archive<'_>, path: &str, formats: &mut Formats) -> Resu
             Xml::Start("numFmt", tag) if is_in_formats => {
                 formats.define(id(tag), &tag.text("formatCode"))?
             }
-            Xml::Start("xf", tag) if is_in_styles => formats.add_style(id(tag))?,
+            Xml::Start("fonts", _) | Xml::End("fonts") => is_in_fonts = !is_in_fonts,
+            Xml::Start("font", _) => is_font_struck = false,
+            Xml::Start("strike", tag) => is_font_struck = is_strike_on(tag),
+            Xml::End("font") if is_in_fonts => strikes.add_font(is_font_struck)?,
+            Xml::Start("xf", tag) if is_in_styles => {
+                formats.add_style(id(tag))?;
+                strikes.add_style(tag.number("fontId").unwrap_or(0));
+            }
             _ => {}
         }
         Ok(true)
