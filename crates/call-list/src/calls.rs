@@ -2,7 +2,7 @@
 
 use std::cmp::Reverse;
 use std::collections::hash_map::Entry;
-use std::collections::{BTreeMap, HashMap};
+use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 use acd::features::campaigns::limits::{COLUMNS_MAX, ROW_BYTES_MAX, ROWS_MAX};
 use dialler::consent::{ConsentRule, Effect};
@@ -16,8 +16,8 @@ use crate::layout::{Layout, NUMBER};
 use crate::parts::{PendingRows, RowKey, divide};
 use crate::report::UNDECIDED;
 use crate::source::Source;
-use crate::zones::parse_zone;
-use crate::{Decision, FileError, ImportReport, ListOptions, ProblemKind, scan};
+use crate::zones::{ZoneSpans, parse_zone};
+use crate::{Decision, FileError, ImportReport, ListOptions, ProblemKind, StruckRows, scan};
 
 /// A campaign's list.
 #[derive(Debug, Default, PartialEq)]
@@ -68,8 +68,12 @@ struct Importer<'a> {
     pending: PendingRows,
     /// The line of each number that has been accepted.
     accepted: HashMap<u64, u32>,
-    /// The line of each number's first refusal.
+    /// The line of each number's first refusal, or of a row whose consent is unknown.
     refused: HashMap<u64, u32>,
+    /// The numbers of `refused` that certainly refuse calls.
+    certain_refusals: BTreeSet<u64>,
+    /// The first struck-through row that needs a decision.
+    first_struck: Option<u64>,
     /// The IANA name for each spelling of a time zone.
     zones: BTreeMap<String, String>,
 }
@@ -84,6 +88,8 @@ impl<'a> Importer<'a> {
             pending: PendingRows::default(),
             accepted: HashMap::new(),
             refused: HashMap::new(),
+            certain_refusals: BTreeSet::new(),
+            first_struck: None,
             zones: BTreeMap::from([(String::new(), String::new())]),
         };
         let mut rows = 0;
@@ -195,15 +201,16 @@ impl<'a> Importer<'a> {
         source.read(sheet, |row| {
             let refuses = |it: &ConsentCheck| it.effect(row.cell(it.column)) == Effect::Exclude;
             if !layout.is_header(row) && (lists_opt_outs || checks.iter().any(refuses)) {
-                self.refuse(layout, row, layout.number.is_none());
+                let numbers = self.refuse(layout, row, layout.number.is_none());
+                self.certain_refusals.extend(numbers);
             }
             Ok(())
         })
     }
 
     /// Excludes every number in `row`. In a column of numbers, or `in_any_column`, that includes the
-    /// damaged ones.
-    fn refuse(&mut self, layout: &Layout, row: &Row, in_any_column: bool) {
+    /// damaged ones. Returns the numbers.
+    fn refuse(&mut self, layout: &Layout, row: &Row, in_any_column: bool) -> Vec<u64> {
         let (parser, mut numbers) = (&self.source.parser, Vec::new());
         let is_phone =
             |at: &usize| in_any_column || layout.number == Some(*at) || layout.phones.contains(at);
@@ -223,9 +230,10 @@ impl<'a> Importer<'a> {
                 }
             }
         }
-        for number in numbers {
-            self.refused.entry(number).or_insert(row.number as u32);
+        for number in &numbers {
+            self.refused.entry(*number).or_insert(row.number as u32);
         }
+        numbers
     }
 
     fn add_row(&mut self, sheet: &mut ListSheet<'_>, row: &Row) -> Result<(), FileError> {
@@ -262,13 +270,23 @@ impl<'a> Importer<'a> {
                 .unwrap_or(Effect::None),
         };
         let is_hidden = row.is_hidden && !self.source.options.mapping.include_hidden;
+        let effect = match self.source.options.struck_rows {
+            _ if !row.is_struck => effect,
+            Some(StruckRows::Call) => effect,
+            Some(StruckRows::Exclude) => Effect::Exclude,
+            None => effect.max(Effect::Undecided),
+        };
         if effect == Effect::Exclude || is_hidden && effect == Effect::Undecided {
-            self.refuse(sheet.layout, row, damage.is_some());
+            let numbers = self.refuse(sheet.layout, row, damage.is_some());
+            if effect == Effect::Exclude && damage.is_none() {
+                self.certain_refusals.extend(numbers);
+            }
         }
         if is_hidden {
             self.report.file.skip(index, row.number, Skip::Hidden);
             return Ok(());
         }
+        self.report.struck_rows += usize::from(row.is_struck);
         let number = match effect {
             Effect::Exclude => Err(damage.unwrap_or(ProblemKind::NoConsent)),
             Effect::Undecided
@@ -278,6 +296,9 @@ impl<'a> Importer<'a> {
                 for check in columns.checks.iter_mut().filter(|it| !it.needs_decision) {
                     check.needs_decision =
                         check.effect(row.cell(check.column)) == Effect::Undecided;
+                }
+                if row.is_struck && self.source.options.struck_rows.is_none() {
+                    self.first_struck.get_or_insert(row.number);
                 }
                 skip_undecided(&mut self.report, index, row);
                 return Ok(());
@@ -334,11 +355,27 @@ impl<'a> Importer<'a> {
 
     /// Removes the refused numbers from the pending rows, and builds the list.
     fn finish(self) -> Result<CallList, FileError> {
-        let Self { source, mut report, names, pending, accepted, refused, .. } = self;
+        let Self {
+            source,
+            mut report,
+            names,
+            pending,
+            accepted,
+            refused,
+            certain_refusals,
+            first_struck,
+            ..
+        } = self;
+        let count = report.struck_rows;
+        report
+            .decisions
+            .extend(first_struck.map(|first_line| Decision::StruckRows { count, first_line }));
+        report.refused = certain_refusals.into_iter().collect();
         let is_importable =
             report.decisions.is_empty() && (report.invalid == 0 || source.options.skip_invalid);
         drop(accepted);
         let (mut first_number, mut rows_with_time_zone) = (None, 0);
+        let mut spans = ZoneSpans::default();
         let usable = pending.rows(names.len()).filter_map(|(key, row)| {
             let (sheet, line) = (key.sheet as usize, u64::from(key.line));
             if let Some(refusal) = refused.get(&key.number) {
@@ -360,6 +397,8 @@ impl<'a> Importer<'a> {
             });
             first_number.get_or_insert_with(|| row.number.clone());
             rows_with_time_zone += usize::from(!row.time_zone.is_empty());
+            report.rows_in_several_zones +=
+                usize::from(row.time_zone.is_empty() && spans.spans_clocks(&row.number));
             is_importable.then_some(row)
         });
         let parts = divide(&names, usable)?;

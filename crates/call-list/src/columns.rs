@@ -3,7 +3,7 @@
 use acd::features::campaigns::limits::COLUMNS_MAX;
 use acd::features::campaigns::{CONSENT_ATTRIBUTE, RESERVED_COLUMNS};
 use acd::limits::ATTRIBUTE_NAME_BYTES_MAX;
-use dialler::consent::{ConsentRule, Effect, is_flag};
+use dialler::consent::{AnswerTally, ConsentRule, Effect, is_flag};
 use spreadsheet::{IGNORED, Row, normalise_heading};
 
 use crate::FileError;
@@ -18,7 +18,7 @@ pub(crate) const ATTRIBUTE: &str = "attribute";
 pub(crate) const CONSENT: &str = "consent";
 pub(crate) const OPT_OUT: &str = "opt_out";
 pub(crate) const TIME_ZONE: &str = "time_zone";
-const EVIDENCE: &str = "consent_evidence";
+pub(crate) const EVIDENCE: &str = "consent_evidence";
 const NAME: &str = "name";
 const CUSTOMER: &str = "customer";
 /// The meanings that the user can assign.
@@ -124,7 +124,10 @@ impl Columns {
             if let Some(rule) = rule.filter(|_| meaning != TIME_ZONE) {
                 let has_flags = !sample.is_empty() && sample.iter().all(|cell| is_flag(cell));
                 let names = [heading.clone(), (at + 1).to_string(), format!("{sheet}!{}", at + 1)];
-                columns.checks.push(ConsentCheck::new(at, rule, has_flags, &names, decisions));
+                let mut check = ConsentCheck::new(at, rule, has_flags, &names, decisions);
+                let is_guessed_evidence = rule == ConsentRule::Evidence && assigned.is_none();
+                check.answers = is_guessed_evidence.then(|| AnswerTally::new(&heading));
+                columns.checks.push(check);
             }
             columns.all.push(Column {
                 at,

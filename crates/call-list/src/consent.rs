@@ -3,13 +3,13 @@
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
-use dialler::consent::{ConsentRule, Effect};
+use dialler::consent::{AnswerTally, ConsentRule, Effect};
 use i18n::{fold, tr};
 use schemars::JsonSchema;
 use serde::Serialize;
 use spreadsheet::excerpt;
 
-use crate::columns::{ATTRIBUTE, CONSENT, OPT_OUT};
+use crate::columns::{ATTRIBUTE, CONSENT, EVIDENCE, OPT_OUT};
 use crate::report::ImportReport;
 use crate::{Decision, FileError};
 
@@ -86,6 +86,8 @@ pub(crate) struct ConsentCheck {
     totals: [(usize, u64); 4],
     /// Whether a row that is otherwise usable has an undecided value in this column.
     pub needs_decision: bool,
+    /// Present if the column was taken for free-text evidence because of its first rows.
+    pub answers: Option<AnswerTally>,
 }
 
 impl ConsentCheck {
@@ -105,6 +107,7 @@ impl ConsentCheck {
             values: BTreeMap::new(),
             totals: [(0, 0); 4],
             needs_decision: false,
+            answers: None,
         }
     }
 
@@ -127,6 +130,9 @@ impl ConsentCheck {
 
     /// Counts `cell`, and returns its effect.
     pub fn count(&mut self, cell: &str) -> Effect {
+        if let Some(tally) = &mut self.answers {
+            tally.add(cell);
+        }
         if let Some((effect, rows)) = self.values.get_mut(cell) {
             *rows += 1;
             self.totals[*effect as usize].1 += 1;
@@ -150,7 +156,11 @@ impl ConsentCheck {
             return;
         }
         let mut values = self.list(Effect::Undecided, "undecided");
-        if self.needs_decision
+        if self.answers.is_some_and(|it| it.is_yes_or_no() || it.is_unanswered())
+            && self.permits_without_yes()
+        {
+            report.require_meaning(sheet, self.column, &[CONSENT, EVIDENCE]);
+        } else if self.needs_decision
             && matches!(
                 self.rule,
                 ConsentRule::Ambiguous | ConsentRule::Possible | ConsentRule::Counter
@@ -179,6 +189,16 @@ impl ConsentCheck {
             heading,
             values,
         });
+    }
+
+    /// Returns whether a value that is no clear "yes" permits calls without the user's decision.
+    fn permits_without_yes(&self) -> bool {
+        let mut permitting = self.values.iter().filter(|(_, it)| it.0 == Effect::Call);
+        self.totals[Effect::Call as usize].0 == COUNTED_VALUES_MAX
+            || permitting.any(|(value, _)| {
+                ConsentRule::Consent.effect(value) != Effect::Call
+                    && !self.decisions.contains_key(&fold(value.trim()))
+            })
     }
 
     fn list(&self, wanted: Effect, effect: &'static str) -> Vec<ConsentValue> {

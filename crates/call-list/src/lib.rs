@@ -35,7 +35,7 @@ pub use do_not_call::{NumberList, keep_previous, read_numbers};
 pub use problem::{Decision, FileError, ProblemKind, RowProblem};
 pub use report::ImportReport;
 pub use results::{fill_consent, parse_resettable_result, result_code, write_results_csv};
-pub use source::ListOptions;
+pub use source::{ListOptions, StruckRows};
 
 /// Maximum size of an imported file.
 pub const FILE_BYTES_MAX: usize = 128 << 20;

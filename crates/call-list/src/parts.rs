@@ -61,7 +61,12 @@ pub(crate) fn divide(
     columns: &[String],
     rows: impl Iterator<Item = CallListRow>,
 ) -> Result<Vec<CallListRows>, FileError> {
-    let empty = CallListRows { columns: columns.to_vec(), rows: Vec::new(), consent_checked: true };
+    let empty = CallListRows {
+        columns: columns.to_vec(),
+        rows: Vec::new(),
+        consent_checked: true,
+        answers_checked: true,
+    };
     let (mut parts, mut part_bytes) = (Vec::<CallListRows>::new(), 0);
     for row in rows {
         let bytes = row.encoded_len() + ROW_FRAMING_BYTES;

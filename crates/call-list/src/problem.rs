@@ -170,6 +170,11 @@ pub enum Decision {
         column: String,
         values: String,
     },
+    /// Struck-through rows, which may or may not be refusals.
+    StruckRows {
+        count: usize,
+        first_line: u64,
+    },
 }
 
 impl Decision {
@@ -180,6 +185,7 @@ impl Decision {
             Self::SeveralSheets(..) => "sheet",
             Self::Meaning { .. } => "column",
             Self::ConsentValues { .. } => "consent_value",
+            Self::StruckRows { .. } => "struck_rows",
         }
     }
 }
@@ -194,6 +200,9 @@ impl fmt::Display for Decision {
             Self::SeveralSheets(first, second) => tr!("list-file-several-sheets", first, second),
             Self::Meaning { column, meanings } => tr!("list-decide-meaning", column, meanings),
             Self::ConsentValues { column, values } => tr!("list-decide-values", column, values),
+            Self::StruckRows { count, first_line } => {
+                tr!("list-decide-struck", count, line = first_line)
+            }
         })
     }
 }

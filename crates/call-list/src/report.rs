@@ -29,6 +29,13 @@ pub struct ImportReport {
     pub decisions: Vec<Decision>,
     /// The columns that may concern consent.
     pub consent: Vec<ConsentColumn>,
+    /// The number of a call list's rows with struck-through text.
+    pub struck_rows: usize,
+    /// The number of usable rows without a time zone whose numbers span zones with different clocks.
+    pub rows_in_several_zones: usize,
+    /// The digits of the numbers that refuse calls, in ascending order. Their stored rows must be
+    /// stopped with the import.
+    pub refused: Vec<u64>,
     pub file: FileAccount,
     damage_cost: usize,
     has_unchecked_rows: bool,

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::io::{self, Write};
 
 use acd::features::campaigns::{CONSENT_ATTRIBUTE, RESETTABLE_RESULTS};
-use dialler::consent::StoredConsent;
+use dialler::consent::{ImportCheck, StoredConsent};
 use jiff::Timestamp;
 use proto::api::v1::ListCampaignRowsResponse;
 use proto::stored::v1::RowResult;
@@ -31,7 +31,8 @@ pub fn parse_resettable_result(code: &str) -> Option<RowResult> {
 /// Rows that refuse calls do not get it.
 pub fn fill_consent(part: &mut ListCampaignRowsResponse, consent: &str) {
     let Some(list) = &mut part.list else { return };
-    let stored = StoredConsent::new(&list.columns, list.consent_checked, list.rows.iter().cloned());
+    let stored =
+        StoredConsent::new(&list.columns, ImportCheck::of(list), list.rows.iter().cloned());
     let column =
         list.columns.iter().position(|name| name == CONSENT_ATTRIBUTE).unwrap_or_else(|| {
             list.columns.push(CONSENT_ATTRIBUTE.into());

@@ -1,6 +1,9 @@
 //! Opens a file, and detects the layout of each sheet.
 
+use std::str::FromStr;
+
 use acd::config::NumberPlan;
+use i18n::tr;
 use spreadsheet::{Damage, Mapping, Row, TableFile};
 
 use crate::layout::Layout;
@@ -18,8 +21,31 @@ pub struct ListOptions {
     pub number_column: Option<String>,
     /// Decisions of the form `[COLUMN:]VALUE=call` or `[COLUMN:]VALUE=exclude`.
     pub consent_values: Vec<String>,
+    /// The decision about a call list's struck-through rows.
+    pub struck_rows: Option<StruckRows>,
     /// Whether the list is imported despite invalid rows.
     pub skip_invalid: bool,
+}
+
+/// What struck-through text means in a call list.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum StruckRows {
+    /// The formatting is ignored.
+    Call,
+    /// The rows refuse calls.
+    Exclude,
+}
+
+impl FromStr for StruckRows {
+    type Err = String;
+
+    fn from_str(text: &str) -> Result<Self, String> {
+        match text {
+            "call" => Ok(Self::Call),
+            "exclude" => Ok(Self::Exclude),
+            _ => Err(tr!("list-struck-rows-invalid").into()),
+        }
+    }
 }
 
 /// An open file.

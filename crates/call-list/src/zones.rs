@@ -1,6 +1,10 @@
 //! Recognises time zones in headings and cells.
 
+use std::collections::HashMap;
+
+use dialler::zones_of_number;
 use hours::Zone;
+use jiff::Timestamp;
 use spreadsheet::normalise_heading;
 
 use crate::layout::{has_word, is_one_of};
@@ -14,6 +18,21 @@ const ABBREVIATIONS: &str = "est edt cst cdt mst mdt pst pdt akst hst cet cest e
 pub(crate) fn parse_zone(cell: &str) -> Option<String> {
     let name = cell.replace(' ', "_").replace("_slash_", "/").replace("_hyphen_", "-");
     name.parse::<Zone>().ok().map(|zone| zone.to_string())
+}
+
+/// Finds the numbers that may be in time zones whose clocks differ, and so get shorter hours.
+#[derive(Default)]
+pub(crate) struct ZoneSpans(HashMap<&'static str, bool>);
+
+impl ZoneSpans {
+    pub fn spans_clocks(&mut self, number: &str) -> bool {
+        let Some(names) = zones_of_number(number) else { return false };
+        *self.0.entry(names).or_insert_with(|| {
+            let (now, zones) = (Timestamp::now(), names.split(' ').flat_map(str::parse::<Zone>));
+            let offsets: Vec<_> = zones.map(|zone| zone.time_zone().to_offset(now)).collect();
+            offsets.windows(2).any(|pair| pair[0] != pair[1])
+        })
+    }
 }
 
 pub(crate) fn is_zone_heading(heading: &str) -> bool {

@@ -26,6 +26,7 @@ mod duration;
 mod error;
 mod export;
 mod flow;
+mod frequency_limit;
 mod kinds;
 mod object_entry;
 mod parts;
@@ -63,6 +64,7 @@ pub use self::duration::{Duration, InvalidDuration};
 pub use self::error::CentreFileError;
 pub use self::export::export;
 pub use self::flow::FlowEntry;
+pub use self::frequency_limit::FrequencyLimitEntry;
 pub use self::kinds::CentreFile;
 pub use self::object_entry::{ObjectEntry, agent_file_form, queue_file_form};
 pub(crate) use self::parts::{limit_to_level, next_command};
@@ -76,8 +78,7 @@ pub use self::queue_exits::{OverflowEntry, SurveyEntry};
 pub use self::roster::{AgentEntry, PhoneEntry, PrincipalEntry, ScopeEntry};
 pub use self::sign_in::SignInEntry;
 pub use self::site_entries::{
-    FrequencyLimitEntry, IslandAfter, NumbersEntry, RetentionEntry, ReturnAfter, SettingsEntry,
-    SiteEntry, SkillEntry,
+    IslandAfter, NumbersEntry, RetentionEntry, ReturnAfter, SettingsEntry, SiteEntry, SkillEntry,
 };
 pub use self::text::{Instant, Keyword, Named, Parsed, Text};
 pub use self::workforce::{HourlyRate, RebalancingEntry};

@@ -8,7 +8,8 @@
 //! |---|---|
 //! | `list` | the format of list assets; removal of erased customers |
 //! | `consent` | whether a row of a list permits a call |
-//! | `calling_hours` | calling hours and calendar days in a time zone |
+//! | `refusals` | the stored rows that a refusal stops |
+//! | `calling_hours`, `number_zones` | calling hours and calendar days; the time zones of a number |
 //! | `planner`, `pacing` | which rows to dial next; how many lines |
 //! | `promises` | the calling hours of callbacks that agents promise |
 //! | `report` | a campaign's progress and activity |
@@ -18,11 +19,14 @@ mod calling_hours;
 pub mod consent;
 pub mod do_not_call;
 pub mod list;
+mod number_zones;
 mod pacing;
 mod planner;
 pub mod promises;
+pub mod refusals;
 mod report;
 
 pub use calling_hours::parse_zone;
+pub use number_zones::zones_of_number;
 pub use planner::{Planner, Situation};
 pub use report::report;

@@ -13,13 +13,14 @@ use acd::limits::ATTRIBUTE_NAME_BYTES_MAX;
 use acd::rejection::Rejection;
 use acd::text::{Attributes, Label};
 use bytes::Bytes;
-use hours::Zone;
 use prost::Message;
 use proto::erased::hashed;
 use proto::stored::v1::{self as stored, CallListRow, CallListRows};
 
-use crate::consent::StoredConsent;
-use crate::parse_zone;
+use crate::calling_hours::Zones;
+use crate::consent::{ImportCheck, StoredConsent};
+use crate::refusals::digits_of;
+use crate::{parse_zone, zones_of_number};
 
 /// Returns whether `number` is a plus sign followed by 7 to 15 digits.
 pub fn is_e164(number: &str) -> bool {
@@ -82,6 +83,8 @@ struct EncodedPart {
     rows: Vec<Bytes>,
     #[prost(bool, tag = "3")]
     consent_checked: bool,
+    #[prost(bool, tag = "4")]
+    answers_checked: bool,
 }
 
 impl EncodedPart {
@@ -90,8 +93,12 @@ impl EncodedPart {
         self.rows.iter().filter_map(|row| CallListRow::decode(&**row).ok())
     }
 
+    fn check(&self) -> ImportCheck {
+        ImportCheck::new(self.consent_checked, self.answers_checked)
+    }
+
     fn consent(&self) -> StoredConsent {
-        StoredConsent::new(&self.columns, self.consent_checked, self.decoded_rows())
+        StoredConsent::new(&self.columns, self.check(), self.decoded_rows())
     }
 }
 
@@ -102,7 +109,7 @@ impl EncodedPart {
 /// Fails if `asset` is not a list.
 pub fn count_refusals(asset: Bytes) -> Result<u32, Rejection> {
     let part = EncodedPart::decode(asset).map_err(malformed)?;
-    if part.consent_checked {
+    if part.check() == ImportCheck::All {
         return Ok(0);
     }
     let consent = part.consent();
@@ -154,36 +161,65 @@ pub fn fit_addition(addition: &mut CallListRows, assets: Vec<Bytes>) -> Result<(
     Ok(())
 }
 
+/// Returns the numbers that occur in several rows, at least one of which refuses calls.
+fn refused_duplicates(parts: &[EncodedPart], consents: &[StoredConsent]) -> HashSet<u64> {
+    let mut refused = HashSet::new();
+    // An importer leaves out duplicates.
+    if parts.iter().all(|part| part.consent_checked) {
+        return refused;
+    }
+    let rows = parts.iter().flat_map(EncodedPart::decoded_rows);
+    let mut seen = HashSet::new();
+    let duplicates: HashSet<_> =
+        rows.filter_map(|row| digits_of(&row.number)).filter(|it| !seen.insert(*it)).collect();
+    for (part, consent) in parts.iter().zip(consents).filter(|_| !duplicates.is_empty()) {
+        for row in part.decoded_rows() {
+            let number = digits_of(&row.number).filter(|it| duplicates.contains(it));
+            refused.extend(number.filter(|_| consent.is_refusal(&row.values)));
+        }
+    }
+    refused
+}
+
 /// A campaign's list in memory.
 pub(crate) struct CallList {
     /// Each part by the index of its first row.
     parts: BTreeMap<usize, (EncodedPart, StoredConsent)>,
-    /// The distinct time zones, beginning with the campaign's.
-    pub(crate) zones: Vec<Zone>,
+    /// The numbers that another row refuses.
+    refused: HashSet<u64>,
+    /// The distinct time zones of the rows, beginning with the campaign's.
+    pub(crate) zones: Vec<Zones>,
     /// Each row's index in `zones`.
     pub(crate) row_zones: Vec<u32>,
 }
 
 impl CallList {
     pub(crate) fn new(time_zone: &str, assets: Vec<Bytes>) -> Result<Self, Rejection> {
+        let parts = assets.into_iter().map(|asset| EncodedPart::decode(asset).map_err(malformed));
+        let parts = parts.collect::<Result<Vec<_>, _>>()?;
+        let mut consents: Vec<_> = parts.iter().map(EncodedPart::consent).collect();
+        StoredConsent::share_answers(&mut consents);
         let mut list = Self {
             parts: BTreeMap::new(),
-            zones: vec![parse_zone(time_zone)?],
+            refused: refused_duplicates(&parts, &consents),
+            zones: vec![Zones::parse(time_zone)?],
             row_zones: Vec::new(),
         };
         let mut indexes = BTreeMap::from([(String::new(), 0)]);
-        for asset in assets {
-            let (first, part) =
-                (list.row_zones.len(), EncodedPart::decode(asset).map_err(malformed)?);
+        for (part, consent) in parts.into_iter().zip(consents) {
+            let first = list.row_zones.len();
             for row in &part.rows {
-                let name = CallListRow::decode(&**row).map_err(malformed)?.time_zone;
-                if !indexes.contains_key(&name) {
-                    indexes.insert(name.clone(), list.zones.len() as u32);
-                    list.zones.push(parse_zone(&name)?);
+                let row = CallListRow::decode(&**row).map_err(malformed)?;
+                let names = match row.time_zone.as_str() {
+                    "" => zones_of_number(&row.number).unwrap_or_default(),
+                    own => own,
+                };
+                if !indexes.contains_key(names) {
+                    indexes.insert(names.to_owned(), list.zones.len() as u32);
+                    list.zones.push(Zones::parse(names)?);
                 }
-                list.row_zones.push(indexes[&name]);
+                list.row_zones.push(indexes[names]);
             }
-            let consent = part.consent();
             list.parts.insert(first, (part, consent));
         }
         Ok(list)
@@ -194,12 +230,14 @@ impl CallList {
         self.parts.values().flat_map(|(part, _)| part.decoded_rows()).map(|row| row.number)
     }
 
-    /// Returns whether a row's values refuse calls.
+    /// Returns whether a row, or another row with its number, refuses calls.
     pub(crate) fn is_refusal(&self, row: u32) -> bool {
         let part = self.parts.range(..=row as usize).next_back();
         part.is_some_and(|(first, (part, consent))| {
             let row = part.rows.get(row as usize - first).map(|row| CallListRow::decode(&**row));
-            matches!(row, Some(Ok(row)) if consent.is_refusal(&row.values))
+            let Some(Ok(row)) = row else { return false };
+            consent.is_refusal(&row.values)
+                || digits_of(&row.number).is_some_and(|it| self.refused.contains(&it))
         })
     }
 

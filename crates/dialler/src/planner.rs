@@ -12,9 +12,9 @@ use acd::limits::CALLING_FOR;
 use acd::rejection::Rejection;
 use acd::time::{LogTime, Millis};
 use bytes::Bytes;
-use proto::stored::v1::RowResult;
+use proto::stored::v1::{DialMode, RowResult};
 
-use crate::calling_hours::{day_start, is_open};
+use crate::calling_hours::{Zones, day_start};
 use crate::list::CallList;
 use crate::pacing::wants_line;
 use crate::promises::with_hours;
@@ -71,6 +71,12 @@ impl Situation {
         let trunk_room = Some(rooms.fold(0, usize::saturating_add)).filter(|room| *room > 0)?;
         let (lead_time, staffing) =
             (lead_time(centre, campaign, now)?, centre.campaign_staffing(campaign));
+        // A preview must not outlast its campaign.
+        if campaign.settings.mode() == DialMode::Preview
+            && campaign.has_ended(now.plus(Millis(lead_time.0 - CALLING_FOR.0)))
+        {
+            return None;
+        }
         (staffing.available + staffing.reserved + staffing.busy > 0).then(|| Self {
             campaign: campaign.clone(),
             staffing,
@@ -131,9 +137,12 @@ impl Planner {
         if let Some(limit) = frequency.as_ref().filter(|_| self.hashes.is_empty()) {
             self.hashes = self.list.numbers().map(|number| limit.hash(&number)).collect();
         }
-        let Some(campaign_day) = day_start(&self.list.zones[0], now) else { return Vec::new() };
-        let open_day = |zone| {
-            day_start(zone, now).filter(|_| is_open(&campaign.settings, zone, now, lead_time))
+        let Some(campaign_day) = day_start(self.list.zones[0].first(), now) else {
+            return Vec::new();
+        };
+        let open_day = |zones: &Zones| {
+            day_start(zones.first(), now)
+                .filter(|_| zones.are_open(&campaign.settings, now, lead_time))
         };
         let days: Vec<_> = self.list.zones.iter().map(open_day).collect();
         if days.iter().all(Option::is_none) {
@@ -180,10 +189,10 @@ impl Planner {
                 blocked.push(row);
                 continue;
             };
-            let zone = &self.list.zones[self.list.row_zones[row as usize] as usize];
+            let zones = &self.list.zones[self.list.row_zones[row as usize] as usize];
             // The limits on a row leave room for these attributes.
             let attributes =
-                with_hours(&attributes, &campaign.settings, zone).unwrap_or(attributes);
+                with_hours(&attributes, &campaign.settings, zones).unwrap_or(attributes);
             let predictive = has_line && !state.was_abandoned;
             if predictive {
                 staffing.ringing += 1;

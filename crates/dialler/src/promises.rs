@@ -1,7 +1,8 @@
 //! The calling hours of callbacks that agents promise in a campaign.
 //!
 //! Each attempt carries its customer's time zone and calling hours as attributes, which a promised
-//! callback inherits. The campaign's current hours take precedence until the campaign is deleted.
+//! callback inherits. A number with several time zones has no such attribute, and is looked up again.
+//! The campaign's current hours take precedence until the campaign is deleted.
 
 use acd::Centre;
 use acd::channel::Channel;
@@ -11,10 +12,10 @@ use acd::ids::CampaignId;
 use acd::rejection::Rejection;
 use acd::text::Attributes;
 use acd::time::{LogTime, Millis};
-use hours::Zone;
 use proto::stored::v1::CampaignSettings;
 
-use crate::calling_hours::{is_open, next_start, parse_zone};
+use crate::calling_hours::Zones;
+use crate::zones_of_number;
 
 const ZONE_ATTRIBUTE: &str = "campaign.time_zone";
 /// The hours and the days from 1 (Monday), such as `09:00-20:00 12345`.
@@ -28,14 +29,16 @@ const LOOK_AHEAD: Millis = Millis::minutes(1);
 pub(crate) fn with_hours(
     attributes: &Attributes,
     settings: &CampaignSettings,
-    zone: &Zone,
+    zones: &Zones,
 ) -> Result<Attributes, Rejection> {
     let [from, to] = [settings.from_minute, settings.to_minute]
         .map(|it| format!("{:02}:{:02}", it / 60, it % 60));
     let days: String = settings.weekdays.iter().map(u32::to_string).collect();
-    attributes
-        .with_prepended(HOURS_ATTRIBUTE, &format!("{from}-{to} {days}"))?
-        .with_prepended(ZONE_ATTRIBUTE, &zone.to_string())
+    let attributes = attributes.with_prepended(HOURS_ATTRIBUTE, &format!("{from}-{to} {days}"))?;
+    match zones.only() {
+        Some(zone) => attributes.with_prepended(ZONE_ATTRIBUTE, &zone.to_string()),
+        None => Ok(attributes),
+    }
 }
 
 fn parse_hours(text: &str) -> Option<CampaignSettings> {
@@ -68,8 +71,10 @@ pub fn closed_until(centre: &Centre, contact: &Contact, at: LogTime) -> Option<L
         None => parse_hours(&contact.attributes.value(HOURS_ATTRIBUTE)?)?,
     };
     let zone = contact.attributes.value(ZONE_ATTRIBUTE);
-    let zone = parse_zone(zone.as_ref().unwrap_or(&settings.time_zone)).ok()?;
-    if is_open(&settings, &zone, at, LEAD_TIME) { None } else { next_start(&settings, &zone, at) }
+    let of_number = contact.attributes.value("to").and_then(|number| zones_of_number(&number));
+    let names = zone.as_deref().or(of_number).unwrap_or(&settings.time_zone);
+    let zones = Zones::parse(names).ok()?;
+    if zones.are_open(&settings, at, LEAD_TIME) { None } else { zones.next_start(&settings, at) }
 }
 
 fn pending_callbacks(centre: &Centre) -> impl Iterator<Item = &Contact> {
@@ -116,8 +121,8 @@ mod tests {
             text in "[0-9]{0,3}:[0-9]{0,3}-[0-9]{0,3}:[0-9]{0,3} [0-9é]{0,4}",
             at in 0_u64..4_000_000_000_000,
         ) {
-            let zone = parse_zone("Europe/Kyiv").unwrap();
-            let start = parse_hours(&text).and_then(|it| next_start(&it, &zone, LogTime(at)));
+            let zones = Zones::parse("Europe/Kyiv Asia/Tokyo").unwrap();
+            let start = parse_hours(&text).and_then(|it| zones.next_start(&it, LogTime(at)));
             prop_assert!(start.is_none_or(|start| start.0 > at));
         }
     }

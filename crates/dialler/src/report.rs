@@ -37,6 +37,7 @@ pub fn report(centre: &Centre, campaign: &Campaign, now: LogTime) -> CampaignRep
     let results = (RowResult::Pending as i32..=RowResult::CallAgain as i32)
         .map(|result| RowCount { result, rows: rows_with(result) });
     let mut stored = proto::stored::v1::Campaign::from(campaign);
+    stored.settings = Some(centre.effective_campaign_settings(&campaign.settings));
     let is_over = matches!(activity, Activity::Ended | Activity::Completed);
     stored.rejection_runs.retain(|run| run.suspension.is_some() && !is_over);
     CampaignReport {

@@ -333,3 +333,24 @@ fn only_new_numbers_are_added_to_a_campaign() {
     centre.write("more.csv", "Phone,Colour\n+380931234567,red\n");
     centre.fails(ADMIN, add, "Colour");
 }
+
+#[test]
+fn refusal_in_a_newer_file_stops_the_stored_rows_of_all_campaigns() {
+    let _turn = ClusterPermit::acquire_idle();
+    let centre = Centre::start("campaigns-refusals", &["kyiv"]);
+    centre.ok(ADMIN, &create("--queue sales --paused"));
+    centre.write("more.csv", "Phone,Consent\n067 123 45 67,withdrawn\n");
+    centre.ok(ADMIN, "campaign add spring --list more.csv --dry-run");
+    assert_eq!(centre.campaign()["results"], json!({ "pending": 2 }));
+    let output = centre.ok(ADMIN, "campaign add spring --list more.csv --yes");
+    assert!(output.contains("stopped by the file's refusals: 1"), "{output}");
+    assert_eq!(centre.campaign()["results"], json!({ "pending": 1, "do-not-call": 1 }));
+
+    centre.write("other.csv", "Phone,Opt-in\n+380501234567,no\n+380631234567,yes\n");
+    let other =
+        "campaign create loans --list other.csv --queue loans --caller-id +380442000000 --paused";
+    centre.ok("vera", other);
+    assert_eq!(centre.campaign()["results"], json!({ "do-not-call": 2 }));
+    let audit = centre.json("audit list --linearizable").to_string();
+    assert!(audit.contains("\"campaign refuse\"") && !audit.contains(SUBSCRIBER), "{audit}");
+}

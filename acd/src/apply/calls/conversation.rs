@@ -392,6 +392,9 @@ impl Centre {
             ContactEvent::Connected { token: engagement.token, agent, waited },
         );
         self.withdraw_abandoned_callback(slot);
+        if self.is_customer(slot) {
+            self.on_customer_served(slot);
+        }
     }
 
     /// Handles the ingress's report that customer and agent are bridged.
@@ -565,7 +568,9 @@ impl Centre {
     pub(crate) fn hold(&mut self, slot: Slot<Contact>) -> Outcome {
         match self.contacts.get(slot).stage {
             Stage::Connected { with, deadline } => {
-                self.mute(slot, false)?;
+                if !self.supports_level(level::CALL_PRIVACY) {
+                    self.mute(slot, false)?;
+                }
                 self.split_conference(slot);
                 let since = self.event_time(slot);
                 self.contacts.get_mut(slot).stage = Stage::Held { with, since, deadline };
@@ -597,8 +602,13 @@ impl Centre {
     fn mute(&mut self, slot: Slot<Contact>, muted: bool) -> Outcome {
         let contact = self.contacts.get(slot);
         match contact.stage {
-            Stage::Connected { .. } if contact.is_muted() == muted => Ok(Reply::Done),
-            Stage::Connected { .. } => {
+            Stage::Held { .. } if !self.supports_level(level::CALL_PRIVACY) => {
+                Err(self.wrong_state(slot))
+            }
+            Stage::Connected { .. } | Stage::Held { .. } if contact.is_muted() == muted => {
+                Ok(Reply::Done)
+            }
+            Stage::Connected { .. } | Stage::Held { .. } => {
                 self.contacts.get_mut(slot).details_mut().muted = muted;
                 self.emit_contact_event(slot, ContactEvent::Muted { muted });
                 Ok(Reply::Done)

@@ -310,6 +310,7 @@ impl Centre {
         let revision = queue.revision;
         self.events.push(Event::QueueClosed { queue: id.clone(), until });
         self.emit_revision(ObjectKind::Queue, id.as_str(), revision);
+        self.withdraw_previews(|campaign| campaign.settings.queue == id.as_str());
         if flush {
             // Callbacks, voicemails and mail have no customer on the line, so they keep waiting.
             for contact in self.contacts_of(slot) {

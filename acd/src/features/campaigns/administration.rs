@@ -1,11 +1,13 @@
 //! Creation, changes and deletion of campaigns and their lists.
 
 use alloc::boxed::Box;
+use alloc::collections::BTreeSet;
 use alloc::string::ToString;
 use alloc::vec::Vec;
 
 use proto::stored::v1::{CampaignSettings, RowResult};
 
+use super::number_index::NumberIndex;
 use super::progress::Progress;
 use super::{
     CallListPart, Campaign, CampaignCommand, CampaignStatus, RESETTABLE_RESULTS, limits,
@@ -102,6 +104,7 @@ impl Centre {
             reserved: Vec::new(),
             rejection_runs: Vec::new(),
             progress,
+            dialled: NumberIndex::default(),
         };
         self.features.campaigns.by_id.insert(id, campaign);
         Ok(())
@@ -150,6 +153,8 @@ impl Centre {
         }
         self.check_campaign_settings(&settings, campaign.created)?;
         self.revise_campaign(id)?.settings = settings;
+        // The new hours or end may no longer allow these calls.
+        self.withdraw_previews(|it| it.id == *id);
         Ok(())
     }
 
@@ -166,6 +171,7 @@ impl Centre {
             self.check_campaign_settings(&campaign.settings, campaign.created)?;
         }
         self.revise_campaign(id)?.status = status;
+        self.withdraw_previews(|it| it.id == *id && status != CampaignStatus::Running);
         Ok(())
     }
 
@@ -210,6 +216,10 @@ impl Centre {
         let now = self.now();
         let campaign = self.campaign_mut(id)?;
         check_revision(id.as_str(), Some(expected), Some(campaign.revision))?;
+        if !erased.is_empty() {
+            let erased = BTreeSet::from_iter(erased.iter().copied().map(u64::from));
+            campaign.dialled.remove_where(|row| erased.contains(&row));
+        }
         for (rows, result) in [(blocked, RowResult::DoNotCall), (erased, RowResult::Erased)] {
             for row in rows {
                 let state = campaign.progress.get(*row);

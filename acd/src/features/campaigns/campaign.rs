@@ -5,6 +5,7 @@ use alloc::vec::Vec;
 use proto::stored::v1::{CampaignDay, CampaignSettings, DialMode, RejectionRun, RowResult};
 
 use super::command::{CallListPart, CampaignStatus};
+use super::number_index::NumberIndex;
 use super::progress::{Progress, RowState};
 use crate::ids::{AgentId, CampaignId, PrincipalId, Revision};
 use crate::time::{LogTime, Millis};
@@ -38,6 +39,8 @@ pub struct Campaign {
     pub progress: Progress,
     /// The rejected calls and the suspension of each site whose latest calls were rejected.
     pub rejection_runs: Vec<RejectionRun>,
+    /// The rows that have had an attempt, by number.
+    pub(super) dialled: NumberIndex,
 }
 
 impl Campaign {

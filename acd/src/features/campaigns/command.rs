@@ -42,7 +42,7 @@ pub enum CampaignCommand {
         /// The campaign's expected revision, if the change is conditional.
         revision: Option<Revision>,
     },
-    /// Pauses, resumes or ends a campaign. Calls in progress continue.
+    /// Pauses, resumes or ends a campaign. Calls in progress continue, but previews are withdrawn.
     SetStatus {
         /// The campaign to change.
         campaign: CampaignId,
@@ -161,6 +161,15 @@ pub enum CampaignCommand {
         /// The trunk's present capacity.
         capacity: TrunkCapacity,
     },
+    /// Closes the rows of customers who refuse calls, and withdraws their pending calls.
+    Refuse {
+        /// The rows' campaign.
+        campaign: CampaignId,
+        /// The campaign's creation index, because its id may have been reused.
+        created_index: u64,
+        /// The rows' indexes.
+        rows: Vec<u32>,
+    },
 }
 
 /// The status that a supervisor has given to a campaign.
@@ -224,6 +233,7 @@ stored_commands! {
         Append { campaign, known_rows, list }
         ReportMachine { contact }
         ReportTrunk { capacity }
+        Refuse { campaign, created_index, rows }
     }
 }
 

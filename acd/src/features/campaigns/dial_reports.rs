@@ -12,6 +12,7 @@ use crate::codec::stored::malformed;
 use crate::command::BridgeFailure;
 use crate::contact::{Contact, Stage};
 use crate::ids::{ContactId, OfferToken, PrincipalId};
+use crate::level;
 use crate::rejection::Rejection;
 use crate::reply::Reply;
 use crate::state::centre::Centre;
@@ -82,8 +83,9 @@ impl Centre {
         }
         let (id, row, day) = (call.campaign.clone(), call.row, call.day);
         let Contact { site, seq, arrived, .. } = *self.contacts.get(slot);
+        let number = self.contacts.get(slot).attributes.value("to");
         if matches!(cause.fault(), DialFault::Carrier | DialFault::Trunk) {
-            self.refund_attempt(self.contacts.get(slot).attributes.value("to").as_deref(), arrived);
+            self.refund_attempt(number.as_deref(), arrived);
         }
         let is_repeat = self.find_campaign(&id)?.progress.cause(row) == Some(cause);
         let call = CampaignCall { ringing: false, fallback: RowResult::Failed, ..call };
@@ -105,6 +107,13 @@ impl Centre {
             let attempt =
                 RejectedAttempt { row, seq, day, cause, is_repeat, is_in_trunk_run, pending_calls };
             campaign.on_call_rejected(&site, &attempt, now);
+            // Probes of a suspended trunk must not use up their numbers' frequency limit.
+            if cause.fault() == DialFault::Number
+                && campaign.next_probe(&site).is_some()
+                && self.supports_level(level::CAMPAIGN_SAFEGUARDS)
+            {
+                self.refund_attempt(number.as_deref(), arrived);
+            }
         }
         Ok(Reply::Done)
     }

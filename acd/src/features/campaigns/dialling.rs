@@ -61,7 +61,11 @@ impl Centre {
     /// Like [`Self::open_campaign_queue`], at a time after the latest log entry.
     pub fn open_campaign_queue_at(&self, campaign: &Campaign, now: LogTime) -> Option<Slot<Queue>> {
         let queue = self.queues.find(&campaign.settings.queue)?;
-        (self.next_opening(queue, now) <= now).then_some(queue)
+        // Past the end of its calendar, a queue admits callers, but its hours are unknown.
+        let calendar = self.queue_calendar(self.queues.get(queue));
+        let has_expired = self.supports_level(level::CAMPAIGN_SAFEGUARDS)
+            && calendar.is_some_and(|it| it.covers_until <= now);
+        (self.next_opening(queue, now) <= now && !has_expired).then_some(queue)
     }
 
     /// Returns whether `contact` is a row of a preview campaign, which its agent must accept by hand.
@@ -176,6 +180,7 @@ impl Centre {
         campaign.set_result(order.row, RowResult::InProgress, false, now);
         campaign.on_attempt_started(&site_id, order.row, now);
         self.record_attempt(order.number.as_str());
+        self.index_dialled_row(id, order.row, order.number.as_str());
         self.book_trunk(&ingress);
         let call = CampaignCall {
             contact: contact.clone(),
@@ -185,6 +190,7 @@ impl Centre {
             ringing: order.predictive,
             fallback: if order.predictive { RowResult::Abandoned } else { RowResult::Failed },
             closed: None,
+            is_refused: false,
         };
         self.features.campaigns.calls.insert(contact.clone(), call);
         let (slot, reply) = self.create_contact(NewContact {

@@ -30,7 +30,7 @@ pub const ABANDON_LIMIT_PERMILLE_MAX: u32 = 50;
 pub const CONVERSION_DISPOSITIONS_MAX: usize = 16;
 /// Maximum number of a campaign's retry dispositions.
 pub const RETRY_DISPOSITIONS_MAX: usize = 16;
-/// Maximum number of rows in one `Exclude` command.
+/// Maximum number of rows in one `Exclude` or `Refuse` command.
 pub const EXCLUDED_AT_ONCE_MAX: usize = 10_000;
 /// The number of discarded list parts that the state remembers.
 pub const DISCARDED_MAX: usize = 2_000;
@@ -50,3 +50,5 @@ pub const REJECTED_ROWS_MAX: usize = 1_000;
 pub const EXTENDED_PARTS_MAX: usize = 2_000;
 /// The highest assumed number of people among 1,000 detected answering machines.
 pub const MACHINE_ERROR_PERMILLE_MAX: u32 = 500;
+/// Maximum number of numbers in one request to stop stored rows.
+pub const REFUSED_NUMBERS_MAX: usize = 250_000;

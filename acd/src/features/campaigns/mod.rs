@@ -28,9 +28,13 @@ mod duplicate_callbacks;
 mod frequency;
 pub mod limits;
 mod machines;
+mod number_index;
+mod previews;
 mod progress;
+mod refusals;
 pub(crate) mod rejections;
 mod results;
+mod returned_calls;
 #[cfg(test)]
 mod samples;
 mod settings;
@@ -48,6 +52,7 @@ use proto::stored::v1::TrunkState;
 use proto::stored::v1::snapshot_item::Item;
 
 use self::callbacks::CallbackRequest;
+use self::number_index::NumberIndex;
 use crate::apply::Outcome;
 use crate::asset::Asset;
 use crate::collections::digest::Digest;
@@ -58,8 +63,7 @@ use crate::features::dispatch::{hash_items, misrouted};
 use crate::features::{Feature, ItemKey, ItemKind, Merged, Sender};
 use crate::ids::{CampaignId, ContactId, NodeId, PrincipalId, QueueId, SiteId};
 use crate::island::{Island, IslandMerge};
-use crate::level::OUTBOUND_LIMITS;
-use crate::level::{CAMPAIGNS, DIAL_RESULTS};
+use crate::level::{CAMPAIGN_SAFEGUARDS, CAMPAIGNS, DIAL_RESULTS, OUTBOUND_LIMITS};
 use crate::rejection::Rejection;
 use crate::reply::Reply;
 use crate::roles::{CUSTOMER_ACTION_ROLES, Role, Roles};
@@ -71,10 +75,13 @@ use crate::time::LogTime;
 pub use self::agents::Staffing;
 pub use self::campaign::Campaign;
 pub use self::command::{CallListPart, CampaignCommand, CampaignStatus, DialOrder};
-pub use self::frequency::FrequencyGuard;
+pub use self::frequency::{DEFAULT_FREQUENCY_LIMIT, FrequencyGuard, NO_FREQUENCY_LIMIT};
 pub use self::progress::{Progress, RowState};
+pub use self::refusals::is_final;
 pub(crate) use self::results::is_unanswered_attempt;
-pub use self::settings::{default_settings, settings_level, validate_settings};
+pub use self::settings::{
+    DEFAULT_OPT_OUT_KEY, NO_OPT_OUT_KEY, default_settings, settings_level, validate_settings,
+};
 
 /// The contact attribute that names a call's campaign.
 pub const CAMPAIGN_ATTRIBUTE: &str = "campaign";
@@ -117,6 +124,8 @@ struct CampaignCall {
     /// Once the contact has closed, the actual result.
     fallback: RowResult,
     closed: Option<LogTime>,
+    /// Whether the customer's refusal was imported during the attempt.
+    is_refused: bool,
 }
 
 /// All campaigns and their calls.
@@ -128,7 +137,8 @@ pub(crate) struct Campaigns {
     backoffs: BTreeMap<SiteId, LogTime>,
     /// By connector.
     trunks: BTreeMap<PrincipalId, TrunkState>,
-    recent_attempts: frequency::RecentAttempts,
+    /// The minutes of the recent calls to each number.
+    recent_attempts: NumberIndex,
     /// Replaced or deleted list assets, oldest first.
     discarded: Vec<Asset>,
     /// The callbacks that the current command has added to a queue. Empty between commands.
@@ -222,6 +232,11 @@ impl Feature for Campaigns {
                     .with_subject(Subject::Other(campaign.as_str()))
                     .via_dedicated_method(USAGE);
             }
+            C::Refuse { campaign, .. } => {
+                return scoped_admin_metadata("campaign refuse", CAMPAIGN_SAFEGUARDS, MANAGERS)
+                    .with_subject(Subject::Other(campaign.as_str()))
+                    .via_dedicated_method(USAGE);
+            }
             C::ReportMachine { .. } | C::ReportTrunk { .. } | C::ReportDial { .. } => {
                 return unaudited_metadata(DIAL_RESULTS, Roles::of(&[Role::Gateway]))
                     .via_dedicated_method(USAGE);
@@ -273,6 +288,9 @@ impl Feature for Campaigns {
             C::Append { campaign, known_rows, list } => {
                 centre.append_rows(&campaign, known_rows, list)
             }
+            C::Refuse { campaign, created_index, rows } => {
+                centre.refuse_rows(&campaign, created_index, rows)
+            }
             C::ReportMachine { contact } => centre.on_machine_detected(principal, &contact),
             C::ReportTrunk { capacity } => centre.on_trunk_report(principal, capacity),
             C::ResetRows { campaign, result } => centre.reset_rows(&campaign, result),
@@ -313,6 +331,8 @@ impl Feature for Campaigns {
             | C::Export { campaign, .. }
             | C::Append { campaign, .. }
             | C::ResetRows { campaign, .. } => (campaign, None),
+            // A customer may refuse calls through any team.
+            C::Refuse { .. } => return true,
             _ => return false,
         };
         let mut settings = centre.campaign(campaign).map(|it| &it.settings).into_iter().chain(new);
@@ -335,7 +355,7 @@ impl Feature for Campaigns {
         self.by_id.values().fold(shared, |sum, campaign| {
             digest.start(ItemKind::CampaignProgress as u8);
             campaign.progress.digest(mode, digest.str(campaign.id.as_str()));
-            sum.wrapping_add(digest.finish())
+            sum.wrapping_add(digest.finish()).wrapping_add(campaign.dialled.hash(mode))
         })
     }
 
@@ -387,8 +407,17 @@ impl Feature for Campaigns {
     }
 
     fn on_island_merge(centre: &mut Centre, _: &Island, merged: Merged<'_>) {
-        if let Merged::ClosedContact { record, .. } = merged {
-            centre.finish_campaign_call(&record.contact, Some(record));
+        match merged {
+            Merged::ClosedContact { record, .. } => {
+                centre.finish_campaign_call(&record.contact, Some(record));
+                if record.answered.is_some() {
+                    centre.close_returned_rows(record.channel, &record.attributes);
+                }
+            }
+            Merged::LiveContact { contact, .. } if contact.answered.is_some() => {
+                centre.close_returned_rows(contact.channel, &contact.attributes);
+            }
+            _ => {}
         }
     }
 
@@ -413,6 +442,7 @@ impl Feature for Campaigns {
     fn on_recovery(centre: &mut Centre, _: NodeId) {
         // Attempts and do-not-call entries may have been lost, so a supervisor must decide.
         centre.features.campaigns.pause_where(|_| true);
+        centre.withdraw_previews(|_| true);
         centre.mark_lists_for_erasure();
     }
 

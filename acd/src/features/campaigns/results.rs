@@ -167,6 +167,9 @@ impl Centre {
             dialled &= conversation.is_some();
         }
         campaign.set_result(call.row, result, dialled, now);
+        if call.is_refused {
+            campaign.close_refused_row(call.row);
+        }
         if dialled {
             campaign.progress.set_cause(call.row, None);
         }
@@ -210,6 +213,9 @@ impl Centre {
         let Some(campaign) = state.by_id.get_mut(&call.campaign) else { return };
         call.fallback = conversation_result(&campaign.settings, Some(disposition));
         campaign.progress.update(call.row, |row| row.result = call.fallback);
+        if call.is_refused {
+            campaign.close_refused_row(call.row);
+        }
         let day = campaign.day_mut(call.day);
         count(day, RowResult::Reached, -1);
         count(day, call.fallback, 1);

@@ -59,6 +59,7 @@ pub(super) fn commands() -> Vec<Command> {
         },
         C::CancelCallback { contact: contact() },
         C::Append { campaign: id(), known_rows: 4, list: list() },
+        C::Refuse { campaign: id(), created_index: 3, rows: vec![0, 2] },
         C::ReportMachine { contact: contact() },
         C::ReportTrunk {
             capacity: proto::stored::v1::TrunkCapacity {

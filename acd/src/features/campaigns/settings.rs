@@ -15,7 +15,26 @@ use crate::features::ivr::is_key;
 use crate::ids::{PromptId, QueueId};
 use crate::level;
 use crate::rejection::Rejection;
+use crate::state::centre::Centre;
 use crate::text::Label;
+
+/// The opt-out key of a predictive campaign that sets none.
+pub const DEFAULT_OPT_OUT_KEY: &str = "9";
+/// The value of `opt_out_key` that disables the key.
+pub const NO_OPT_OUT_KEY: &str = "off";
+
+impl Centre {
+    /// Returns `settings` with the defaults of the cluster's feature level, as connectors apply them.
+    pub fn effective_campaign_settings(&self, settings: &CampaignSettings) -> CampaignSettings {
+        let mut settings = settings.clone();
+        if settings.mode() == DialMode::Predictive
+            && self.supports_level(level::CAMPAIGN_SAFEGUARDS)
+        {
+            settings.opt_out_key.get_or_insert_with(|| DEFAULT_OPT_OUT_KEY.into());
+        }
+        settings
+    }
+}
 
 /// Returns the settings with which clients prefill a new campaign. The queue, the caller id, the
 /// time zone and the end remain to be set.
@@ -37,6 +56,9 @@ pub fn default_settings() -> CampaignSettings {
 
 /// Returns the feature level that `settings` need.
 pub fn settings_level(settings: &CampaignSettings) -> u32 {
+    if settings.opt_out_key() == NO_OPT_OUT_KEY {
+        return level::CAMPAIGN_SAFEGUARDS;
+    }
     match settings.opt_out_key.is_some() || settings.machine_error_permille.is_some() {
         true => level::OUTBOUND_LIMITS,
         false => level::CAMPAIGNS,
@@ -76,7 +98,7 @@ pub fn validate_settings(settings: &CampaignSettings) -> Result<(), Rejection> {
     if settings.weekdays.is_empty() || !settings.weekdays.is_sorted_by(|a, b| a < b) {
         return Err(Rejection::InvalidConfig { what: "a campaign needs calling days, in order" });
     }
-    if !settings.opt_out_key.as_deref().is_none_or(is_key) {
+    if !settings.opt_out_key.as_deref().is_none_or(|key| is_key(key) || key == NO_OPT_OUT_KEY) {
         return Err(Rejection::InvalidConfig { what: "a key must be 0 to 9, * or #" });
     }
     match (settings.mode(), &settings.abandon_prompt) {

@@ -7,6 +7,7 @@ use alloc::vec::Vec;
 use proto::stored::v1::snapshot_item::Item;
 use proto::stored::v1::{self, RowResult};
 
+use super::number_index::NumberIndex;
 use super::progress::{CHUNK_ROWS, unpack_cause};
 use super::{CallListPart, Campaign, CampaignCall, Campaigns, RowState, limits};
 use crate::asset::Asset;
@@ -20,7 +21,7 @@ use crate::state::centre::Centre;
 use crate::time::LogTime;
 
 stored_messages! {
-    CampaignCall { contact, campaign, row, ringing, fallback; day as day_ms, closed as closed_ms }
+    CampaignCall { contact, campaign, row, ringing, fallback, is_refused; day as day_ms, closed as closed_ms }
 }
 
 impl Stored<i32> for RowResult {
@@ -74,7 +75,8 @@ pub(super) fn write(state: &Campaigns, kind: ItemKind, out: &mut impl FnMut(Item
             state.calls.values().for_each(|it| out(Item::CampaignCall(it.to_stored())))
         }
         ItemKind::RecentAttempts => {
-            state.recent_attempts.items().for_each(|it| out(Item::RecentAttempts(it)))
+            let own = state.by_id.values().flat_map(|it| it.dialled.items(it.id.as_str()));
+            state.recent_attempts.items("").chain(own).for_each(|it| out(Item::RecentAttempts(it)))
         }
         _ if state.discarded.is_empty() && state.trunks.is_empty() && state.backoffs.is_empty() => {
         }
@@ -116,7 +118,14 @@ pub(super) fn restore(centre: &mut Centre, item: Item) -> Result<ItemKey, Reject
             centre.features.campaigns.calls.insert(call.contact.clone(), call);
             Ok(key)
         }
-        Item::RecentAttempts(stored) => centre.features.campaigns.recent_attempts.restore(stored),
+        Item::RecentAttempts(v1::RecentAttempts { bucket, attempts, campaign }) => {
+            if campaign.is_empty() {
+                centre.features.campaigns.recent_attempts.restore(bucket, attempts)?;
+                return Ok(ItemKey::Number(bucket.into()));
+            }
+            centre.campaign_mut(&CampaignId::new(&campaign)?)?.dialled.restore(bucket, attempts)?;
+            Ok(ItemKey::Text(format!("{campaign} {bucket:04}")))
+        }
         Item::DiallerState(v1::DiallerState { discarded, backoffs, trunks }) => {
             limit("parts of a list", discarded.len(), limits::DISCARDED_MAX)?;
             let state = &mut centre.features.campaigns;
@@ -149,6 +158,7 @@ fn restore_campaign(centre: &mut Centre, stored: v1::Campaign) -> Result<ItemKey
         days: stored.days,
         pending_erasure: stored.pending_erasure,
         rejection_runs: stored.rejection_runs,
+        dialled: NumberIndex::default(),
         reserved: Stored::from_stored(stored.reserved, "Campaign.reserved")?,
     };
     for agent in &campaign.reserved {

@@ -92,11 +92,12 @@ impl<'env> Workload<'_, 'env> {
             self.state.lamps.iter().all(|site| site[0].load(SeqCst)).then_some(())
         });
 
-        let rows: Vec<_> = (0..CAMPAIGN_ROWS).map(campaign_number).collect();
-        self.centre.write("list.csv", &format!("Phone\n{}\n", rows.join("\n")));
         // Campaigns make no calls just before midnight, so the customers live where it is day.
         let is_day_in_utc = (6..18).contains(&(super::now_ms() / 3_600_000 % 24));
         let zone = if is_day_in_utc { "UTC" } else { "Etc/GMT-12" };
+        let rows: Vec<_> =
+            (0..CAMPAIGN_ROWS).map(|row| format!("{},{zone}", campaign_number(row))).collect();
+        self.centre.write("list.csv", &format!("Phone,Time zone\n{}\n", rows.join("\n")));
         self.centre.change(&format!(
             "campaign create offers --list list.csv --queue sales --caller-id +380442999999 \
              --hours 01:00-23:00 --days mon-sun --time-zone {zone} --consent test"

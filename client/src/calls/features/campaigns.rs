@@ -36,6 +36,11 @@ unary_calls! {
     read list_rows(api::ListCampaignRowsRequest, PART_BYTES_MAX) -> api::ListCampaignRowsResponse;
 }
 
+unary_calls! {
+    CampaignsClient since acd::level::CAMPAIGN_SAFEGUARDS;
+    read refuse(api::RefuseNumbersRequest, PART_BYTES_MAX) -> api::RefuseNumbersResponse;
+}
+
 impl Fresh for api::ListCampaignsResponse {
     fn freshness(&self) -> Option<&api::Freshness> {
         self.freshness.as_ref()

@@ -14,7 +14,7 @@ fn refusal_in_any_row_excludes_the_number() {
         "phone,Do not call\n@1,\n@2,\n@3,0671230001",
         "phone,name,consent\n@1,Shop,yes\n@1,Shop, Ltd,no\n@2,Cafe,yes",
         "Contacts,,Consent\nPhone,E-mail,\n@1,,no\n@2,,yes",
-        "phone,name,consent\n@1,no\n@2,Cafe",
+        "phone,name,consent\n@1,no\n@2,Cafe,Web form",
         "phone,status\n@1,Opted out\n@2,new",
         "phone\n@2\n@1\n@1 (do not call)",
         "phone,consent\n@1,no\nphone,consent\n@2,yes\nFilter: Do Not Call,",
@@ -119,7 +119,14 @@ fn report_lists_meanings_and_consent_values() {
 #[test]
 fn hidden_refusals_apply_to_visible_rows() -> Result<(), rust_xlsxwriter::XlsxError> {
     let mut book = rust_xlsxwriter::Workbook::new();
-    let rows = [["phone", "consent"], ["@1", ""], ["@2", ""], ["@3", ""], ["@1", "no"], ["@4", ""]];
+    let rows = [
+        ["phone", "consent"],
+        ["@1", "yes"],
+        ["@2", "yes"],
+        ["@3", "yes"],
+        ["@1", "no"],
+        ["@4", "yes"],
+    ];
     let sheet = book.add_worksheet().write_row_matrix(0, 0, rows.map(|row| row.map(expand)))?;
     sheet.set_row_hidden(4)?.set_row_hidden(5)?;
     let note = rust_xlsxwriter::Note::new("Do not call");

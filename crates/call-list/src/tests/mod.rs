@@ -1,3 +1,4 @@
+mod consent;
 mod decisions;
 mod do_not_call;
 mod forms;

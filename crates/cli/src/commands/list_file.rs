@@ -40,12 +40,13 @@ pub(super) struct ListFileArgs {
 }
 
 impl ListFileArgs {
-    /// Reads and parses a file with the centre's numbering plan.
+    /// Reads and parses a file with the centre's numbering plan. `decisions` supplies the options
+    /// that only call lists have.
     pub fn read<T>(
         &self,
         connection: &ClusterConnection,
         path: &Path,
-        consent_values: &[String],
+        decisions: ListOptions,
         parse: Parser<T>,
     ) -> Result<T, Failure> {
         let plan = connection
@@ -62,8 +63,8 @@ impl ListFileArgs {
             plan,
             mapping: self.mapping.mapping(),
             number_column: self.number_column.clone(),
-            consent_values: consent_values.to_vec(),
             skip_invalid: self.skip_invalid,
+            ..decisions
         };
         parse(&bytes, &options).map_err(|error| unusable(path, &error))
     }
@@ -71,18 +72,26 @@ impl ListFileArgs {
     /// Decides whether the file of `report` can be imported.
     pub fn assess(&self, path: &Path, report: ImportReport) -> FileSummary {
         let ImportReport {
-            rows, unusable: count, invalid, problems, decisions, consent, file, ..
+            rows,
+            unusable: count,
+            invalid,
+            problems,
+            decisions,
+            consent,
+            refused,
+            file,
+            ..
         } = report;
         let failure = match decisions.first() {
             Some(decision) => Some(failure(path, &decision.to_string(), option_hint(decision))),
-            None if rows == 0 => Some(unusable(path, &FileError::Empty)),
+            None if rows == 0 && refused.is_empty() => Some(unusable(path, &FileError::Empty)),
             None if invalid > 0 && !self.skip_invalid => {
                 Some(failure(path, &tr!("list-unusable-rows", count), tr!("list-rows-remedy")))
             }
             None => None,
         };
         let decisions = decisions.iter().map(Decision::to_string).collect();
-        FileSummary { rows, unusable: count, problems, decisions, consent, file, failure }
+        FileSummary { rows, unusable: count, problems, decisions, consent, refused, file, failure }
     }
 }
 
@@ -92,10 +101,11 @@ fn option_hint(decision: &Decision) -> &'static str {
         Decision::SeveralSheets(..) => tr!("list-sheet-remedy"),
         Decision::Meaning { .. } => tr!("list-meaning-remedy"),
         Decision::ConsentValues { .. } => tr!("list-values-remedy"),
+        Decision::StruckRows { .. } => tr!("list-struck-remedy"),
     }
 }
 
-fn unusable(path: &Path, error: &FileError) -> Failure {
+pub(super) fn unusable(path: &Path, error: &FileError) -> Failure {
     let remedy = match error {
         FileError::UnknownColumn(_) => tr!("list-column-remedy"),
         _ => tr!("schedule-file-invalid-remedy"),
@@ -118,6 +128,9 @@ pub(super) struct FileSummary {
     problems: Vec<RowProblem>,
     decisions: Vec<String>,
     pub consent: Vec<ConsentColumn>,
+    /// The numbers that refuse calls. JSON has only their count.
+    #[serde(serialize_with = "serialize_count")]
+    pub refused: Vec<u64>,
     file: FileAccount,
     /// Why the file cannot be imported.
     #[serde(skip)]
@@ -181,6 +194,10 @@ impl FileSummary {
         }
         table.text("") + if self.unusable > shown { "…\n" } else { "" }
     }
+}
+
+fn serialize_count<S: Serializer>(numbers: &[u64], out: S) -> Result<S::Ok, S::Error> {
+    numbers.len().serialize(out)
 }
 
 fn serialize_problems<S: Serializer>(problems: &[RowProblem], out: S) -> Result<S::Ok, S::Error> {

@@ -1,18 +1,20 @@
 //! Decides from a column's heading and a cell's text whether a customer may be called.
 //!
 //! The importer and the dialler share these rules. The vocabulary only saves the user decisions: in
-//! a column about consent, an unknown value is [`Effect::Undecided`], except under
-//! [`ConsentRule::Evidence`]. So are "yes" and "no" under an unknown heading, and a remark that
+//! a column about consent, an unknown value is [`Effect::Undecided`], except in a column
+//! of free-text [evidence](ConsentRule::Evidence). So are "yes" and "no" under an unknown heading, and a remark that
 //! negates calls in unknown words.
 
+mod answers;
 mod remarks;
 mod stored;
 mod terms;
 #[cfg(test)]
 mod tests;
 
+pub use answers::AnswerTally;
 use remarks::remark_effect;
-pub use stored::StoredConsent;
+pub use stored::{ImportCheck, StoredConsent};
 use terms::{Term, Terms};
 
 /// The headings under which free text is evidence of consent, without spaces.
@@ -39,7 +41,8 @@ pub enum Effect {
 /// How the cells of a column are interpreted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ConsentRule {
-    /// An empty cell, and any text without a sign of refusal, permits a call.
+    /// An empty cell, and any text without a sign of refusal, permits a call. Not for a column of
+    /// yes and no, which [`AnswerTally`] recognises.
     Evidence,
     /// Only a clear "yes" or a date permits a call.
     Consent,
@@ -66,8 +69,7 @@ impl ConsentRule {
     pub fn for_headings(headings: &[String]) -> Vec<Self> {
         let read = |heading: &String| {
             let terms = Terms::of(heading);
-            let stem = Terms::of(heading.split(['(', '[']).next().unwrap_or_default());
-            let is_evidence = EVIDENCE_HEADINGS.contains(&&*stem.words().collect::<String>());
+            let is_evidence = is_evidence_heading(heading);
             let rule = Self::for_heading(&terms, is_evidence);
             let is_outstanding = rule == Self::Consent && terms.has(&[Term::Outstanding]);
             let has_further_channel =
@@ -177,6 +179,11 @@ impl ConsentRule {
     /// Corrects the rule of an inconclusive heading by a sample of the column's non-empty cells.
     #[must_use]
     pub fn refine(self, heading: &str, sample: &[&str]) -> Self {
+        if self == Self::Evidence {
+            let mut tally = AnswerTally::new(heading);
+            sample.iter().for_each(|cell| tally.add(cell));
+            return if tally.is_yes_or_no() { Self::Consent } else { self };
+        }
         if self.concerns_consent() {
             return self;
         }
@@ -245,6 +252,11 @@ impl ConsentRule {
             _ => Effect::Undecided,
         }
     }
+}
+
+fn is_evidence_heading(heading: &str) -> bool {
+    let stem = Terms::of(heading.split(['(', '[']).next().unwrap_or_default());
+    EVIDENCE_HEADINGS.contains(&&*stem.words().collect::<String>())
 }
 
 /// Returns whether `cell` is a form of "yes" or "no".

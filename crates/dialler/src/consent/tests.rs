@@ -85,7 +85,7 @@ fn effect_depends_on_heading_and_value() {
 fn garbled_stored_refusals_are_recognised() {
     for encoding in [WINDOWS_1251, WINDOWS_1252] {
         let garble = |text: &str| [encoding.decode(text.as_bytes()).0.into_owned()];
-        let consent = StoredConsent::new(&garble("Згода"), false, []);
+        let consent = StoredConsent::new(&garble("Згода"), ImportCheck::None, []);
         assert!(consent.is_refusal(&garble("ні")) && consent.is_refusal(&["Ні".into()]));
         assert!(!consent.is_refusal(&garble("так")));
     }
@@ -98,7 +98,12 @@ fn doubtful_stored_values_count_if_they_point_towards_a_refusal() {
         ("Marketing", "✓", "✗"),
         ("Marketing calls", "Any time|Mornings|Evenings|Weekends", "No|Never"),
         ("Calls blocked", "0", "1"),
-        ("Opted in", "yes|Web form", "|pending|-"),
+        ("Opted in", "yes", "|pending|-|Web form"),
+        ("Opted in", "Web form", "|pending"),
+        ("Opt-in", "yes|2026-11-02", "|cofnięta"),
+        ("Consent", "2026-11-02", ""),
+        ("Consent", "Web form|Contract 5512|", "no"),
+        ("Marketing", "yes", "|later"),
         ("DNC", "|n/a", "federal"),
         ("Status", "opted in", "expired"),
         ("Notes", "no answer|Declined", "does not want calls"),
@@ -108,11 +113,24 @@ fn doubtful_stored_values_count_if_they_point_towards_a_refusal() {
     ] {
         let row = |value: &str| CallListRow { values: vec![value.into()], ..Default::default() };
         let rows = called.split('|').chain(refusing.split('|')).map(row);
-        let consent = StoredConsent::new(&[heading.into()], false, rows);
+        let consent = StoredConsent::new(&[heading.into()], ImportCheck::None, rows);
         for (values, expected) in [(called, false), (refusing, true)] {
             for value in values.split('|') {
                 assert_eq!(consent.is_refusal(&[value.into()]), expected, "{heading}: {value}");
             }
         }
+    }
+}
+
+#[test]
+fn older_import_is_checked_again_for_empty_and_unknown_answers() {
+    let row = |value: &str| CallListRow { values: vec![value.into()], ..Default::default() };
+    // The user has decided on "pending".
+    let values = ["yes", "", "cofnięta", "pending"];
+    for (check, expected) in
+        [(ImportCheck::Refusals, [false, true, true, false]), (ImportCheck::All, [false; 4])]
+    {
+        let consent = StoredConsent::new(&["consent".into()], check, values.map(row));
+        assert_eq!(values.map(|it| consent.is_refusal(&[it.into()])), expected);
     }
 }

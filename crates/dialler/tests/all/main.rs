@@ -4,4 +4,5 @@ mod assets;
 mod carrier_faults;
 mod planning;
 mod promises;
+mod safeguards;
 mod simulation;

@@ -50,7 +50,12 @@ pub fn settings(mode: DialMode) -> CampaignSettings {
 }
 
 pub fn list(rows: u32) -> CallListRows {
-    let row = |line| CallListRow { number: format!("+38032{line:07}"), line, ..Default::default() };
+    let row = |line| CallListRow {
+        number: format!("+38032{line:07}"),
+        time_zone: "UTC".into(),
+        line,
+        ..Default::default()
+    };
     CallListRows { rows: (0..rows).map(row).collect(), ..Default::default() }
 }
 

@@ -98,7 +98,9 @@ impl ClusterAccess {
         Ok(CampaignDialling {
             caller_id: settings.caller_id,
             abandon_prompt,
-            opt_out_key: settings.opt_out_key,
+            opt_out_key: settings
+                .opt_out_key
+                .filter(|key| key != acd::features::campaigns::NO_OPT_OUT_KEY),
             detects_machines: settings.machine_error_permille.is_some(),
             is_attempt,
         })

@@ -1,12 +1,13 @@
 //! Campaigns, requested callbacks and the do-not-call list, for supervisors and agents.
 
 use std::fs;
+use std::process::Command;
 
 use i18n::Language;
 use serde_json::json;
 use test_support::ClusterPermit;
 
-use super::fixture::WebFixture;
+use super::fixture::{WebFixture, noon_time_zone};
 use super::layout::assert_usable;
 use super::outbound_api::Api;
 use super::page::{Page, screenshots_enabled};
@@ -37,14 +38,37 @@ const LIST: &str = "phone,name,plan\n+380670000001,Ann Example,<b>Gold</b>\n\
                     3.80671E+11,Damaged Example,Gold\n+380670000002,Bob Example,Silver\n\
                     +380670000003,Eve Example,Bronze\n+380670000004,Max Example,Bronze\n";
 
-fn choose_file(page: &Page<'_>, name: &str, content: &str) {
+/// Returns an ODS list whose second customer is struck through.
+fn struck_list() -> Vec<u8> {
+    let row = |style, text| {
+        format!(
+            "<table-row><table-cell style-name='{style}'><p>{text}</p></table-cell></table-row>"
+        )
+    };
+    let content = format!(
+        "<document><style name='gone'><text-properties text-line-through-style='solid'/></style>\
+         <table name='Leads'>{}</table></document>",
+        [row("", "Phone"), row("", "+79160000001"), row("gone", "+380670000002")].concat()
+    );
+    let script = "import sys, zipfile\n\
+                  with zipfile.ZipFile(sys.stdout.buffer, 'w') as file: file.writestr('content.xml', sys.argv[1])";
+    Command::new("python3").args(["-c", script, &content]).output().expect("Python").stdout
+}
+
+/// Returns [`LIST`] in the centre's time zone, where it is noon.
+fn list_at_noon() -> String {
+    let zone = format!(",{}\n", noon_time_zone());
+    LIST.replace('\n', &zone).replacen(&zone, ",time zone\n", 1)
+}
+
+fn choose_file(page: &Page<'_>, name: &str, content: impl AsRef<[u8]>) {
     page.wait_for_script("document.querySelector('[type=file]') !== null");
     page.evaluate(&format!(
         "{{ const chosen = new DataTransfer(), input = document.querySelector('[type=file]')
-            chosen.items.add(new File([{}], '{name}'))
+            chosen.items.add(new File([Uint8Array.from({})], '{name}'))
             input.files = chosen.files
             for (const type of ['input', 'change']) input.dispatchEvent(new Event(type)) }}",
-        json!(content)
+        json!(content.as_ref())
     ));
 }
 
@@ -83,7 +107,16 @@ fn create_preview_campaign(olena: &Page<'_>) {
     inspect(olena, "campaign-mapping");
     olena.select_option("Effect of “pending” in “Marketing”", "Do not call");
     olena.wait_for_all(&["Usable rows: 1", "Rows read: 4 = 1 used + 3 skipped"]);
-    choose_file(olena, "Renewals.csv", LIST);
+    choose_file(olena, "Leads.ods", struck_list());
+    olena.wait_for_all(&["Rows with struck-through text: 1"]);
+    olena.select_option("Struck-through rows: 1", "Do not call");
+    olena.wait_for_all(&[
+        "Usable rows: 1",
+        "Numbers that refuse calls: 1",
+        "several time zones: 1",
+    ]);
+    inspect(olena, "campaign-struck");
+    choose_file(olena, "Renewals.csv", list_at_noon());
     olena.wait_for_all(&["Usable rows: 4", "Left out: 1", "3.80671E+11"]);
     olena.select_option("Queue", "Retention");
     olena.click("radio", "Predictive");
@@ -159,6 +192,11 @@ fn campaign_runs_from_a_spreadsheet_to_its_results() {
     olena.click("button", "Pause");
     submit(&olena);
     olena.find("button", "Resume");
+    olena.click("button", "Add rows");
+    choose_file(&olena, "Newer.csv", "phone,consent\n+380670000004,withdrawn\n");
+    olena.wait_for_all(&["Numbers that refuse calls: 1"]);
+    submit(&olena);
+    olena.wait_for_all(&["Rows stopped by refusals: 1"]);
     iryna.press_shortcut("Alt+E");
     iryna.find("heading", "Wrap-up");
     iryna.press_shortcut("Alt+F");

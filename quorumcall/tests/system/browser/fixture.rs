@@ -244,7 +244,7 @@ impl Deref for FixtureHandle {
 }
 
 /// Returns a time zone in which it is about noon, so that the date cannot change during a test.
-fn noon_time_zone() -> String {
+pub fn noon_time_zone() -> String {
     let since = SystemTime::now().duration_since(UNIX_EPOCH).expect("after 1970");
     let hour = (since.as_secs() / 3600 % 24).cast_signed();
     // `Etc/GMT` names use a plus sign for zones behind Greenwich.

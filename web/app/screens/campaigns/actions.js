@@ -5,7 +5,7 @@ import {confirmPlan} from '../../components/plan-dialog.js'
 import {toast, toastError} from '../../components/toast.js'
 import {ApiError, change, get, now} from '../../core/api.js'
 import {h} from '../../core/dom.js'
-import {formatNumber} from '../../core/format.js'
+import {formatNumber, joinParts} from '../../core/format.js'
 import {t} from '../../core/i18n.js'
 import {navigate} from '../../core/router.js'
 import {hasRole} from '../../core/store.js'
@@ -24,6 +24,10 @@ import {readSettings, settingsFields} from './settings-form.js'
 const REJECTED_FIELDS = {'campaign-exists': 'id', 'channel-not-taken': 'queue', 'out-of-scope': 'queue'}
 
 export const canManage = () => hasRole('supervisor', 'admin')
+
+/** Appends the number of stored rows that a file's refusals have stopped. @param {string} text @param {number} stopped */
+const withStopped = (text, stopped) =>
+  stopped ? joinParts([text, t('campaigns-stopped', {count: formatNumber(stopped)})]) : text
 
 /** Rethrows a rejection at its field, if that is known. @param {unknown} error @returns {never} */
 function throwAtField(error) {
@@ -60,11 +64,11 @@ export async function createCampaign(context, defaults) {
         settings: readSettings(form, now()),
         paused: new FormData(form).has('paused'),
       }
-      const {list} = await file.store('/v1/call-lists')
+      const {list, stopped} = await file.store('/v1/call-lists')
       // Cancelling the dialog during a long upload must not start any calls.
       if (!form.isConnected) return
       await change('POST', '/v1/campaigns', {...request, list}, {slow: true}).catch(throwAtField)
-      toast(t('campaigns-done-create'))
+      toast(withStopped(t('campaigns-done-create'), stopped))
       navigate(campaignPath(request.id))
     },
   })
@@ -98,8 +102,9 @@ export function addRows({id}, signal) {
     submitLabel: t('campaigns-add'),
     signal,
     async onSubmit() {
-      const {rows, duplicates} = await file.store(`/v1${campaignPath(id)}/rows`)
-      toast(t('campaigns-done-add', {added: formatNumber(rows - duplicates), duplicates: formatNumber(duplicates)}))
+      const {rows, duplicates, stopped} = await file.store(`/v1${campaignPath(id)}/rows`)
+      const counts = {added: formatNumber(rows - duplicates), duplicates: formatNumber(duplicates)}
+      toast(withStopped(t('campaigns-done-add', counts), stopped))
     },
   })
 }

@@ -4,12 +4,30 @@ import {h} from '../../core/dom.js'
 import {formatNumber} from '../../core/format.js'
 import {t} from '../../core/i18n.js'
 
+const labelOf = (/** @type {string} */ effect) => t(`campaigns-verdict-${effect}`)
+
+/**
+ * Builds the choice of an effect for a call list's struck-through rows, if it has any.
+ * @param {import('../../api-types.js').ListReport} report
+ * @param {string} effect Empty until the user has decided.
+ * @param {(effect: string) => void} onDecide
+ */
+export function struckRows({struck_rows: count}, effect, onDecide) {
+  if (!count) return false
+  const label = t('campaigns-struck-rows', {count: formatNumber(count)})
+  return h(
+    'label',
+    {class: 'field field__label'},
+    h('span', {class: 'label'}, label),
+    choice(label, ['call', 'exclude'], effect || 'undecided', labelOf, onDecide),
+  )
+}
+
 /**
  * @param {import('../../api-types.js').ListReport} report
  * @param {(key: string, effect: string) => void} onDecide `key` has the form `COLUMN:VALUE`.
  */
 export function consentValues({consent, rows}, onDecide) {
-  const labelOf = (/** @type {string} */ effect) => t(`campaigns-verdict-${effect}`)
   const cells = consent.flatMap(column => {
     const name = columnName(column)
     const listed = column.values.map(({value, rows, effect}) => {

@@ -12,7 +12,7 @@ import {suggestId} from '../admin/config/model.js'
 import {callout} from '../admin/section.js'
 import {plainTable} from '../dashboard/shared.js'
 import {downloadCsv} from '../reports/export.js'
-import {consentValues} from './consent-values.js'
+import {consentValues, struckRows} from './consent-values.js'
 
 /** @typedef {import('../../api-types.js').ListReport & {columns?: string[]}} Report */
 
@@ -20,13 +20,17 @@ const FILE_MEBIBYTES_MAX = 128
 const SHOWN_PROBLEMS_MAX = 100
 
 /** @param {Report} report */
-function summaryView({rows, unusable, decisions}) {
+function summaryView({rows, unusable, decisions, refused, rows_in_several_zones: spanning}) {
   if (decisions.length) return decisions.map(text => callout(text[0].toUpperCase() + text.slice(1), 'warn'))
   const summary = joinParts([
     t('campaigns-usable', {count: formatNumber(rows)}),
     unusable && t('campaigns-unusable', {count: formatNumber(unusable)}),
   ])
-  return callout(summary, rows ? (unusable ? 'warn' : 'accent') : 'bad')
+  return [
+    callout(summary, rows ? (unusable ? 'warn' : 'accent') : 'bad'),
+    refused > 0 && h('p', null, t('campaigns-refused', {count: formatNumber(refused)})),
+    spanning > 0 && h('p', null, t('campaigns-several-zones', {count: formatNumber(spanning)})),
+  ]
 }
 
 /** @param {Report} report */
@@ -47,7 +51,7 @@ function problemsView({problems, file}) {
   ]
 }
 
-/** Builds the fields `file` and `id`, and the mapping step. @param {string} checkPath Takes a preview of each chosen file. @param {string} hint */
+/** Builds the fields `file` and `id`, and the mapping step. Without `id`, the file adds to a campaign, and may have only refusals. @param {string} checkPath Takes a preview of each chosen file. @param {string} hint */
 export function listFileFields(checkPath, hint, {hasId = true} = {}) {
   const fields = [
     field({
@@ -75,12 +79,12 @@ export function listFileFields(checkPath, hint, {hasId = true} = {}) {
   const effects = new Map()
   /** The report on the chosen file, once it is shown. @type {Report | undefined} */
   let report
-  let [generation, suggestion] = [0, '']
+  let [generation, suggestion, struckEffect] = [0, '', '']
 
   /** @param {string} path @param {Record<string, string>} query */
   function send(path, query) {
     const pairs = [
-      ...Object.entries(query).filter(([, value]) => value),
+      ...Object.entries({...query, struck_rows: struckEffect}).filter(([, value]) => value),
       ...mapping.query(),
       ...[...effects].map(pair => ['consent_value', pair.join('=')]),
     ]
@@ -93,6 +97,12 @@ export function listFileFields(checkPath, hint, {hasId = true} = {}) {
     check()
   }
 
+  /** @param {string} effect */
+  function decideStruck(effect) {
+    struckEffect = effect
+    check()
+  }
+
   /** Whether the report is on a do-not-call list whose unusable rows the user must accept. */
   const needsSkipping = () => Boolean(report?.unusable && !report.columns)
 
@@ -100,7 +110,10 @@ export function listFileFields(checkPath, hint, {hasId = true} = {}) {
   function show(shown) {
     report = shown
     patch(view, summaryView(shown))
-    mapping.render(shown.file, shown.columns && consentValues(shown, decide))
+    mapping.render(
+      shown.file,
+      shown.columns && [struckRows(shown, struckEffect, decideStruck), consentValues(shown, decide)],
+    )
     const skip = {label: t('campaigns-skip-invalid'), hint: t('campaigns-skip-invalid-hint'), name: 'skip_invalid'}
     patch(
       problems,
@@ -134,6 +147,7 @@ export function listFileFields(checkPath, hint, {hasId = true} = {}) {
   file.addEventListener('change', () => {
     mapping.reset()
     effects.clear()
+    struckEffect = ''
     patch(problems)
     check()
   })
@@ -144,7 +158,7 @@ export function listFileFields(checkPath, hint, {hasId = true} = {}) {
     /** Uploads the file, provided that the user has seen its report. @param {string} path @param {Record<string, string>} [query] */
     store(path, query = {}) {
       if (report?.decisions.length) throw new FieldError('file', t('campaigns-file-undecided'))
-      if (!report?.rows) throw new FieldError('file', t('campaigns-file-unchecked'))
+      if (!report?.rows && (hasId || !report?.refused)) throw new FieldError('file', t('campaigns-file-unchecked'))
       return send(path, needsSkipping() ? {...query, skip_invalid: 'true'} : query)
     },
   }

@@ -55,6 +55,8 @@ function localEnd(at) {
   return `${dayOf(at)}T${new Date(at).toLocaleTimeString('en-GB', {timeStyle: 'short', timeZone: timeZone()})}`
 }
 
+const DEFAULT_OPT_OUT_KEY = '9'
+
 /** @param {Settings} settings @param {import('./index.js').ViewContext['directory']} directory @param {string[]} prompts */
 export function settingsFields(settings, directory, prompts) {
   /** @param {keyof Settings} name @param {string} label @param {Record<string, unknown>} [attributes] */
@@ -62,7 +64,7 @@ export function settingsFields(settings, directory, prompts) {
     field({name, label, value: settings[name] ?? '', required: true, ...attributes})
   /** @type {typeof input} */
   const number = (name, label, attributes) => input(name, label, {type: 'number', ...attributes})
-  /** @param {'queue' | 'abandon_prompt' | 'opt_out_key' | 'machine_disposition'} name @param {string} label @param {Option[]} options @param {object} [attributes] */
+  /** @param {'queue' | 'abandon_prompt' | 'machine_disposition'} name @param {string} label @param {Option[]} options @param {object} [attributes] */
   const choice = (name, label, options, attributes) =>
     input(name, label, {options: [{value: '', label: '–'}, ...including(options, [settings[name]])], ...attributes})
   const named = (/** @type {string} */ value) => ({value, label: value})
@@ -83,8 +85,9 @@ export function settingsFields(settings, directory, prompts) {
     choice('abandon_prompt', t('campaigns-abandon-prompt'), prompts.map(named), {
       hint: t('campaigns-abandon-prompt-hint'),
     }),
-    choice('opt_out_key', t('campaigns-opt-out-key'), [...'1234567890*#'].map(named), {
-      required: false,
+    input('opt_out_key', t('campaigns-opt-out-key'), {
+      options: [...[...'1234567890*#'].map(named), {value: 'off', label: t('campaigns-opt-out-off')}],
+      value: settings.opt_out_key ?? DEFAULT_OPT_OUT_KEY,
       hint: t('campaigns-opt-out-key-hint'),
     }),
     number('machine_error_permille', t('campaigns-machine-error'), {

@@ -4,8 +4,10 @@ mod attempts;
 pub mod callbacks;
 mod dial_results;
 mod do_not_call;
+mod gate;
 mod guard;
 mod limits;
+mod safeguards;
 
 use acd::command::{BridgeFailure, ContactCommand};
 use acd::config::{PhoneNumber, QueueConfig};
@@ -54,7 +56,10 @@ fn sales() -> QueueConfig {
 
 /// Creates a centre with a campaign, connectors in Kyiv and Lviv, and the agent `anna` in Kyiv.
 fn scene(mode: DialMode) -> Scene {
-    let mut s = Scene::new();
+    with_campaign(Scene::new(), mode)
+}
+
+fn with_campaign(mut s: Scene, mode: DialMode) -> Scene {
     s.put_queue(sales());
     for site in ["kyiv", "lviv"] {
         s.grant(&format!("edge-{site}"), &[Role::Ingress, Role::Gateway], Some(site));

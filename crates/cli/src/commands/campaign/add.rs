@@ -58,7 +58,8 @@ impl Plan for AddPlan {
 
     fn format_outcome(&self, outcome: &Outcome) -> String {
         let duplicates = self.duplicates.map(|count| tr!("campaign-add-duplicates", count) + "\n");
-        format!("{}{}: {}\n", duplicates.unwrap_or_default(), self.name(), outcome.describe())
+        let counts = self.list.stopped_line() + &duplicates.unwrap_or_default();
+        format!("{counts}{}: {}\n", self.name(), outcome.describe())
     }
 }
 
@@ -77,6 +78,11 @@ pub(super) fn add(
         needs_reason: false,
     };
     flow.execute(proposal, |report, reason, _| {
+        report.plan.list.stop_refused_rows(connection)?;
+        if parts.is_empty() {
+            report.outcome = Outcome::done_by_node();
+            return Ok(None);
+        }
         let (mut list, mut known_rows) = (Vec::new(), u32::MAX);
         let offered: usize = parts.iter().map(|part| part.rows.len()).sum();
         for rows in parts {

@@ -4,10 +4,11 @@ use std::path::{Path, PathBuf};
 
 use acd::asset::{Asset, AssetId};
 use acd::command::Command;
+use acd::features::campaigns::limits::REFUSED_NUMBERS_MAX;
 use acd::features::campaigns::{CallListPart, CampaignCommand, default_settings};
 use acd::ids::CampaignId;
 use acd::time::{LogTime, Millis};
-use call_list::{CallList, read_call_list};
+use call_list::{CallList, FileError, ListOptions, StruckRows, read_call_list};
 use clap::Args;
 use i18n::{format_rejection, tr};
 use proto::api::v1 as api;
@@ -20,8 +21,9 @@ use super::settings::{SettingsArgs, invalid};
 use super::settings_view::SettingsView;
 use crate::change::consent::{Confirmation, Consent};
 use crate::change::flow::{ChangeFlow, Proposal, SentCommand};
+use crate::change::outcome::Outcome;
 use crate::change::plan::{Plan, PlanReport};
-use crate::commands::list_file::{FileSummary, ListFileArgs};
+use crate::commands::list_file::{FileSummary, ListFileArgs, unusable};
 use crate::connection::ClusterConnection;
 use crate::failure::{CommandOutput, Failure};
 use crate::options::Options;
@@ -40,6 +42,9 @@ pub(super) struct CallListArgs {
     /// Decide whether a value permits calls: `[COLUMN:]VALUE=call` or `=exclude`. Repeatable.
     #[arg(long, value_name = "VALUE", allow_hyphen_values = true)]
     consent_value: Vec<String>,
+    /// Decide whether rows with struck-through text are called: `call` or `exclude`.
+    #[arg(long, value_name = "EFFECT")]
+    struck_rows: Option<StruckRows>,
 }
 
 /// Arguments of `quorumcall campaign check`.
@@ -82,8 +87,34 @@ pub(super) struct ListSummary {
     first_number: Option<String>,
     /// The number of rows with their own time zone.
     rows_with_time_zone: usize,
+    /// The number of other rows, whose numbers span time zones with different clocks.
+    rows_in_several_zones: usize,
+    /// The rows of all campaigns that the file's refusals have stopped. Known after the import.
+    stopped: Option<u32>,
     #[serde(flatten)]
     pub(super) file: FileSummary,
+}
+
+impl ListSummary {
+    /// Stops the stored rows of the numbers that refuse calls.
+    pub(super) fn stop_refused_rows(
+        &mut self,
+        connection: &ClusterConnection,
+    ) -> Result<(), Failure> {
+        let mut stopped = 0;
+        for numbers in self.file.refused.chunks(REFUSED_NUMBERS_MAX) {
+            stopped +=
+                connection.read(api::RefuseNumbersRequest { numbers: numbers.to_vec() })?.rows;
+        }
+        self.stopped = Some(stopped);
+        Ok(())
+    }
+
+    /// Returns a line with the number of stopped rows, or an empty string if there are none.
+    pub(super) fn stopped_line(&self) -> String {
+        let count = self.stopped.filter(|count| *count > 0);
+        count.map(|count| tr!("list-stopped-rows", count) + "\n").unwrap_or_default()
+    }
 }
 
 impl Printable for ListSummary {
@@ -97,6 +128,10 @@ impl Printable for ListSummary {
                 .then(|| tr!("list-columns", columns = self.columns.join(", "))),
             (self.rows_with_time_zone > 0)
                 .then(|| tr!("list-zoned-rows", count = self.rows_with_time_zone)),
+            (self.rows_in_several_zones > 0)
+                .then(|| tr!("list-several-zones", count = self.rows_in_several_zones)),
+            (!self.file.refused.is_empty())
+                .then(|| tr!("list-refused-numbers", count = self.file.refused.len())),
         ];
         lines.iter().flatten().fold(self.file.text(), |text, line| text + &sanitise(line) + "\n")
     }
@@ -107,10 +142,23 @@ pub(super) fn read_list(
     path: &Path,
     format: &CallListArgs,
 ) -> Result<(Vec<CallListRows>, ListSummary), Failure> {
+    let decisions = ListOptions {
+        consent_values: format.consent_value.clone(),
+        struck_rows: format.struck_rows,
+        ..ListOptions::default()
+    };
     let CallList { parts, columns, first_number, rows_with_time_zone, report } =
-        format.common.read(connection, path, &format.consent_value, read_call_list)?;
+        format.common.read(connection, path, decisions, read_call_list)?;
+    let rows_in_several_zones = report.rows_in_several_zones;
     let file = format.common.assess(path, report);
-    let summary = ListSummary { columns, first_number, rows_with_time_zone, file };
+    let summary = ListSummary {
+        columns,
+        first_number,
+        rows_with_time_zone,
+        rows_in_several_zones,
+        stopped: None,
+        file,
+    };
     Ok((parts, summary))
 }
 
@@ -146,6 +194,10 @@ impl Plan for CreatePlan {
     fn inspect_command(&self) -> String {
         LIST_COMMAND.into()
     }
+
+    fn format_outcome(&self, outcome: &Outcome) -> String {
+        format!("{}{}: {}\n", self.list.stopped_line(), self.name(), outcome.describe())
+    }
 }
 
 pub(super) fn create(
@@ -167,6 +219,7 @@ pub(super) fn create(
         .file
         .failure
         .clone()
+        .or_else(|| parts.is_empty().then(|| unusable(&args.list, &FileError::Empty)))
         .or_else(|| predict_rejection(connection, &command(outline.collect())));
     let plan = CreatePlan {
         campaign: campaign.to_string(),
@@ -185,6 +238,7 @@ pub(super) fn create(
         needs_reason: false,
     };
     flow.execute(proposal, |report, reason, _| {
+        report.plan.list.stop_refused_rows(connection)?;
         let list =
             parts.into_iter().map(|part| upload(connection, part)).collect::<Result<_, _>>()?;
         let sent = SentCommand::command(connection, &command(list), reason.as_ref())?;

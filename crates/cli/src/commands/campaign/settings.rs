@@ -75,7 +75,8 @@ pub(super) struct SettingsArgs {
     /// Prompt that an abandoned call hears; required in predictive mode.
     #[arg(long, value_name = "PROMPT")]
     abandon_prompt: Option<String>,
-    /// Key with which the customer of an abandoned call opts out of marketing calls.
+    /// Key with which the customer of an abandoned call opts out of marketing calls, or `off`.
+    /// Initially 9.
     #[arg(long, value_name = "KEY")]
     opt_out_key: Option<String>,
     /// Detect answering machines, and count this share of them as abandoned people, such as 10%,

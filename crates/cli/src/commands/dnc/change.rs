@@ -179,7 +179,7 @@ pub(super) fn import(
     let list = args.list.to_string();
     let replaced = read::list(connection, true)?.numbers_in(&list);
     let NumberList { numbers, report } =
-        args.format.read(connection, &args.file, &[], read_numbers)?;
+        args.format.read(connection, &args.file, Default::default(), read_numbers)?;
     let keeps_previous = replaced.is_some() && report.unusable > 0;
     let effect = |count| match keeps_previous {
         true => tr!("list-keeps-previous", count),

@@ -53,7 +53,7 @@ pub(super) struct CampaignSettings {
     abandon_limit_permille: u32,
     /// The prompt that an abandoned call hears. Required in predictive mode.
     abandon_prompt: Option<String>,
-    /// The key with which the customer of an abandoned call opts out of marketing calls.
+    /// The key with which the customer of an abandoned call opts out of marketing calls, or `off`. If null, 9.
     opt_out_key: Option<String>,
     /// Enables answering-machine detection: of 1,000 detected machines, 1 to 500 count as abandoned people.
     machine_error_permille: Option<u32>,

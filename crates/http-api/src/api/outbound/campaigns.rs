@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use acd::asset::{Asset, AssetId};
 use acd::features::campaigns::default_settings;
+use acd::features::campaigns::limits::REFUSED_NUMBERS_MAX;
 use acd::rejection::Rejection;
 use axum::extract::{Request, State};
 use call_list::{
@@ -25,8 +26,8 @@ use serde::{Deserialize, Serialize};
 use super::campaign_settings::{CampaignSettings, SettingsPatch};
 use super::campaign_view::Campaign;
 use super::list_file::{
-    CONSENT_VALUE, DRY_RUN, ListReport, NUMBER_COLUMN, PREVIEW, acquire_transfer_permit, authorise,
-    is_dry_run, receive,
+    CONSENT_VALUE, DRY_RUN, ListReport, NUMBER_COLUMN, PREVIEW, STRUCK_ROWS,
+    acquire_transfer_permit, authorise, is_dry_run, receive,
 };
 use crate::api::prompts::{REASON, reason};
 use crate::cluster::administration::Idempotency;
@@ -62,6 +63,8 @@ struct UploadedList {
     list: Vec<String>,
     /// The columns that become attributes of the calls.
     columns: Vec<String>,
+    /// The rows of all campaigns that the file's refusals have stopped.
+    stopped: u32,
     #[serde(flatten)]
     report: ListReport,
 }
@@ -71,6 +74,8 @@ struct UploadedList {
 struct AddedRows {
     /// The usable rows that were left out, because the campaign already has their numbers.
     duplicates: usize,
+    /// The rows of all campaigns that the file's refusals have stopped.
+    stopped: u32,
     #[serde(flatten)]
     report: ListReport,
 }
@@ -136,7 +141,10 @@ pub(super) fn routes() -> Vec<Route> {
             move |context, campaign, change| set_status(context, campaign, change, status);
         audited(Route::post(path, Access::KeyOrSession, handler), id, summary)
             .with_body::<CampaignStatusChange>()
-            .with_response::<Done>(&[(200, "Success. Calls in progress continue.")])
+            .with_response::<Done>(&[(
+                200,
+                "Success. Calls in progress continue; previews do not.",
+            )])
     };
     vec![
         Route::post("/v1/call-lists", Access::KeyOrSession, upload)
@@ -155,6 +163,7 @@ pub(super) fn routes() -> Vec<Route> {
                 COLUMN,
                 INCLUDE_HIDDEN,
                 CONSENT_VALUE,
+                STRUCK_ROWS,
             ])
             .with_body::<String>()
             .with_request_media_type("application/octet-stream")
@@ -174,6 +183,7 @@ pub(super) fn routes() -> Vec<Route> {
                 COLUMN,
                 INCLUDE_HIDDEN,
                 CONSENT_VALUE,
+                STRUCK_ROWS,
             ])
             .with_body::<String>()
             .with_request_media_type("application/octet-stream")
@@ -261,14 +271,16 @@ async fn upload(
     let (CallList { parts, columns, report, .. }, _permit) =
         receive(&state, &context, &query, request.into_body(), language, true, read_call_list)
             .await?;
+    let refused = report.refused.clone();
     let report = ListReport::new(report, &query, language)?;
-    let mut list = Vec::new();
+    let (mut list, mut stopped) = (Vec::new(), 0);
     if !is_dry_run {
+        stopped = stop_refused_rows(&context, &refused).await?;
         for part in parts {
             list.push(format_part(context.query(part).await?)?);
         }
     }
-    Ok(ok(&UploadedList { list, columns, report }))
+    Ok(ok(&UploadedList { list, columns, stopped, report }))
 }
 
 async fn add_rows(
@@ -283,7 +295,9 @@ async fn add_rows(
     authorise::<stored::CallListRows>(&context).await?;
     let (CallList { parts, report, .. }, _permit) =
         receive(&state, &context, &query, body, language, true, read_call_list).await?;
+    let refused = report.refused.clone();
     let report = ListReport::new(report, &query, language)?;
+    let stopped = stop_refused_rows(&context, &refused).await?;
     let mut append = Append { campaign, known_rows: u32::MAX, list: Vec::new() };
     let offered: usize = parts.iter().map(|part| part.rows.len()).sum();
     for rows in parts {
@@ -301,7 +315,17 @@ async fn add_rows(
         let idempotency = Idempotency::of(&head, append.known_rows.to_string().as_bytes())?;
         context.commit(&idempotency, reason(&query), wrap(Command::Append(append))).await?;
     }
-    Ok(ok(&AddedRows { duplicates, report }))
+    Ok(ok(&AddedRows { duplicates, stopped, report }))
+}
+
+/// Stops the stored rows of the numbers that refuse calls, and returns how many there were.
+async fn stop_refused_rows(context: &RequestContext, refused: &[u64]) -> Result<u32, Problem> {
+    let mut stopped = 0;
+    for numbers in refused.chunks(REFUSED_NUMBERS_MAX) {
+        stopped +=
+            context.query(api::RefuseNumbersRequest { numbers: numbers.to_vec() }).await?.rows;
+    }
+    Ok(stopped)
 }
 
 /// Formats a reference to a stored part as `SHA256-BYTES-ROWS`.

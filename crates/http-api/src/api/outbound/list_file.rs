@@ -28,6 +28,11 @@ pub(super) const CONSENT_VALUE: Parameter = Parameter::repeated(
     "consent_value",
     "`[COLUMN:]VALUE=call` or `[COLUMN:]VALUE=exclude` decides whether a value permits calls.",
 );
+pub(super) const STRUCK_ROWS: Parameter = Parameter {
+    name: "struck_rows",
+    description: "Decides whether rows with struck-through text are called, or count as refusals.",
+    schema: || json!({ "type": "string", "enum": ["call", "exclude"] }),
+};
 pub(super) const SKIP_INVALID: Parameter = Parameter {
     name: "skip_invalid",
     description: "Whether to import a file with unusable rows. Such a file unblocks no number.",
@@ -62,6 +67,12 @@ pub(super) struct ListReport {
     decisions: Vec<String>,
     /// The columns of a call list that may concern consent.
     consent: Vec<ConsentColumn>,
+    /// The number of a call list's rows with struck-through text.
+    struck_rows: usize,
+    /// The rows of a call list that are called only while the hours hold in several time zones.
+    rows_in_several_zones: usize,
+    /// How many numbers of a call list refuse calls. An import stops their rows in all campaigns.
+    refused: usize,
     file: FileAccount,
 }
 
@@ -81,7 +92,18 @@ struct UnusableRow {
 impl ListReport {
     /// Fails if a decision is open, unless the request is a preview.
     pub fn new(report: ImportReport, query: &Query, language: Language) -> Result<Self, Problem> {
-        let ImportReport { rows, unusable, problems, decisions, consent, file, .. } = report;
+        let ImportReport {
+            rows,
+            unusable,
+            problems,
+            decisions,
+            consent,
+            struck_rows,
+            rows_in_several_zones,
+            refused,
+            file,
+            ..
+        } = report;
         if !decisions.is_empty() && !query.parse_bool(PREVIEW.name)? {
             let choices = decisions.iter().map(|it| format!("{it} (`{}`)", it.parameter()));
             return Err(unusable_file(&language.scope(|| choices.collect::<Vec<_>>().join("; "))));
@@ -91,7 +113,17 @@ impl ListReport {
         });
         let decisions = decisions.iter().map(Decision::to_string);
         let (problems, decisions) = language.scope(|| (problems.collect(), decisions.collect()));
-        Ok(Self { rows, unusable, problems, decisions, consent, file })
+        Ok(Self {
+            rows,
+            unusable,
+            problems,
+            decisions,
+            consent,
+            struck_rows,
+            rows_in_several_zones,
+            refused: refused.len(),
+            file,
+        })
     }
 }
 
@@ -132,7 +164,9 @@ pub(super) async fn receive<T: Send + 'static>(
 ) -> Result<(T, OwnedSemaphorePermit), Problem> {
     let plan = context.query(api::ListCampaignsRequest::default()).await?.number_plan;
     let plan = plan.map(acd::codec::number_plan_from_stored).transpose()?;
+    let struck_rows = language.scope(|| query.text(STRUCK_ROWS.name).map(str::parse).transpose());
     let options = ListOptions {
+        struck_rows: struck_rows.map_err(|why: String| Problem::bad_request(why))?,
         plan,
         mapping: parse_mapping(query)?,
         number_column: query.text(NUMBER_COLUMN.name).map(str::to_owned),

@@ -69,6 +69,7 @@ pub(crate) async fn install(
             columns: vec!["name".into()],
             rows: rows.collect(),
             consent_checked: true,
+            answers_checked: true,
         })
         .await?;
     let asset = part.asset.and_then(|it| it.try_into().ok()).expect("the node returns an asset");

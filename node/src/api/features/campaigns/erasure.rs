@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use acd::features::campaigns::limits::EXCLUDED_AT_ONCE_MAX;
 use acd::features::campaigns::{Campaign, CampaignCommand};
 use dialler::list::Eraser;
 use openraft_rt::AsyncRuntime;
@@ -43,13 +44,28 @@ async fn rewrite_list<RT: AsyncRuntime>(
     campaign: Campaign,
     eraser: Eraser,
 ) -> Result<(), Failure> {
-    let Campaign { id, mut list, pending_erasure, .. } = campaign;
+    let Campaign { id, mut list, pending_erasure, revision, .. } = campaign;
+    let (mut erased, mut first) = (Vec::new(), 0_u32);
     for part in &mut list {
         let (mut rows, eraser) = (read_part(node, part.asset).await?, eraser.clone());
-        let rewrite = move || Ok(eraser.apply(&mut rows).then(|| rows.encode_to_vec()));
-        if let Some(content) = compute::<RT, _>(rewrite).await? {
+        let rewrite = move || {
+            if !eraser.apply(&mut rows) {
+                return Ok(None);
+            }
+            let blank = (first..).zip(&rows.rows).filter(|(_, row)| row.number.is_empty());
+            Ok(Some((rows.encode_to_vec(), blank.map(|(at, _)| at).collect::<Vec<_>>())))
+        };
+        if let Some((content, blank)) = compute::<RT, _>(rewrite).await? {
             part.asset = node.assets().publish(content.into()).await?;
+            erased.extend(blank);
         }
+        first += part.rows;
+    }
+    // The state machine then drops the hashes of these rows' numbers.
+    for erased in erased.chunks(EXCLUDED_AT_ONCE_MAX) {
+        let (campaign, erased) = (id.clone(), erased.to_vec());
+        submit(node, CampaignCommand::Exclude { campaign, revision, blocked: Vec::new(), erased })
+            .await?;
     }
     submit(node, CampaignCommand::ReplaceList { campaign: id, erasure: pending_erasure, list })
         .await

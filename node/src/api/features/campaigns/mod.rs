@@ -11,7 +11,7 @@ use std::sync::Arc;
 use acd::Centre;
 use acd::asset::Asset;
 use acd::command::Submission;
-use acd::features::campaigns::limits::{EXTENDED_PARTS_MAX, PART_BYTES_MAX};
+use acd::features::campaigns::limits::{EXTENDED_PARTS_MAX, PART_BYTES_MAX, REFUSED_NUMBERS_MAX};
 use acd::features::campaigns::settings_level;
 use acd::features::campaigns::{Campaign, CampaignCommand, MANAGERS, RowState};
 use acd::ids::{CampaignId, QueueId};
@@ -19,6 +19,7 @@ use acd::rejection::Rejection;
 use acd::roles::Role::{Gateway, Ingress};
 use acd::scope::Scope;
 use dialler::list::{Eraser, validate};
+use dialler::refusals::refused_numbers;
 use i18n::error_text;
 use openraft_rt::AsyncRuntime;
 use prost::Message;
@@ -63,6 +64,8 @@ pub(super) const METHODS: &[Method] = &[
     Method::new("/quorumcall.api.v1.Campaigns/ReportMachine", AnyOf(&[Gateway]), Commands),
     Method::new("/quorumcall.api.v1.Campaigns/ReportTrunk", AnyOf(&[Gateway]), Commands),
     Method::new("/quorumcall.api.v1.Campaigns/UploadAddition", AnyOf(MANAGERS), Filtered)
+        .api_keys(ApiKeyUse::WithQuorum),
+    Method::new("/quorumcall.api.v1.Campaigns/Refuse", AnyOf(MANAGERS), Irrelevant)
         .api_keys(ApiKeyUse::WithQuorum),
     Method::new(
         "/quorumcall.api.v1.Campaigns/RequestCallback",
@@ -196,10 +199,12 @@ impl<RT: AsyncRuntime> Campaigns for CampaignService<RT> {
         message: Request<CallListRows>,
     ) -> Result<Response<stored::CallListPart>, Status> {
         prepare_upload(&self.node).await?;
-        let part = message.into_inner();
+        let (caller, part) = (authenticated_caller(&message)?, message.into_inner());
         let rows = part.rows.len() as u32;
-        let content =
-            compute::<RT, _>(move || validate(&part).map(|()| part.encode_to_vec())).await?;
+        let check =
+            move || validate(&part).map(|()| (refused_numbers(&part), part.encode_to_vec()));
+        let (refused, content) = compute::<RT, _>(check).await?;
+        refusals::stop_rows(&self.node, &caller, refused).await?;
         let asset = self.node.assets().publish(content.into()).await?;
         Ok(Response::new(stored::CallListPart { asset: Some(asset.into()), rows }))
     }
@@ -374,7 +379,23 @@ impl<RT: AsyncRuntime> Campaigns for CampaignService<RT> {
         &self,
         message: Request<api::UploadAdditionRequest>,
     ) -> Result<Response<api::UploadAdditionResponse>, Status> {
-        self.store_addition(&caller(&message)?, message.into_inner()).await.map(Response::new)
+        let caller = authenticated_caller(&message)?;
+        self.store_addition(&caller, message.into_inner()).await.map(Response::new)
+    }
+
+    async fn refuse(
+        &self,
+        message: Request<api::RefuseNumbersRequest>,
+    ) -> Result<Response<api::RefuseNumbersResponse>, Status> {
+        let (caller, numbers) = (authenticated_caller(&message)?, message.into_inner().numbers);
+        if numbers.len() > REFUSED_NUMBERS_MAX {
+            return Err(malformed(Rejection::Malformed {
+                what: "RefuseNumbersRequest.numbers".into(),
+            }));
+        }
+        prepare_upload(&self.node).await?;
+        let rows = refusals::stop_rows(&self.node, &caller, numbers.into_iter().collect()).await?;
+        Ok(Response::new(api::RefuseNumbersResponse { rows }))
     }
 
     async fn request_callback(

@@ -63,7 +63,9 @@ fn now_ms() -> u64 {
 }
 
 pub fn rows(count: usize) -> Vec<CallListRow> {
-    (0..count).map(|row| CallListRow { number: number(row), ..Default::default() }).collect()
+    let row =
+        |row| CallListRow { number: number(row), time_zone: zone_at(12), ..Default::default() };
+    (0..count).map(row).collect()
 }
 
 /// Manages the test's campaign through the client library.
