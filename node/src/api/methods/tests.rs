@@ -149,6 +149,7 @@ fn read_only_methods_belong_to_read_only_services() {
         "quorumcall.api.v1.Islands",
         "quorumcall.api.v1.Ivr",
         "quorumcall.api.v1.Messages",
+        "quorumcall.api.v1.PhonePins",
         "quorumcall.api.v1.Prompts",
         "quorumcall.api.v1.Quality",
         "quorumcall.api.v1.QueueHistory",
