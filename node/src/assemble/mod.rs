@@ -190,7 +190,7 @@ impl<RT: AsyncRuntime> Node<RT> {
         let streams = assembly.open_streams(&submissions.router);
         let key_kept = CaKeyPresence::detect(&*assembly.secret_store);
         let lead = assembly.start_leader_tasks(&submissions, &key_kept, bootstrap);
-        let peer_service = assembly.peer_service(&lead, &key_kept);
+        let peer_service = assembly.peer_service(&submissions.router, &lead, &key_kept);
         if assembly.island_host.is_none() {
             assembly.start_peer_upkeep(&key_kept);
             assembly.start_record_upkeep(peer_service.clone());

@@ -37,7 +37,7 @@ const PEER_MESSAGE_BYTES_MAX: usize = 32 << 20;
 
 impl<RT: AsyncRuntime> Assembly<RT> {
     pub(super) fn open_streams(&self, router: &CommandRouter<RT>) -> Streams<RT> {
-        let router = router.clone();
+        let (router, dtmf) = (router.clone(), router.dtmf().clone());
         let submit = Arc::new(move |submitted| router.submit(submitted));
         let (node, principal) = (acd::ids::NodeId(self.node()), self.principal.clone());
         let (streams, tasks) = Streams::<RT>::new(
@@ -45,6 +45,7 @@ impl<RT: AsyncRuntime> Assembly<RT> {
             principal,
             self.state.clone(),
             submit,
+            dtmf,
             session_sections(),
             self.shutdown.clone(),
         );
@@ -57,6 +58,7 @@ impl<RT: AsyncRuntime> Assembly<RT> {
     /// Builds the peer service.
     pub(super) fn peer_service(
         &self,
+        router: &CommandRouter<RT>,
         leadership: &Leadership<RT>,
         ca_key_presence: &CaKeyPresence,
     ) -> Arc<PeerService<RT>> {
@@ -68,6 +70,7 @@ impl<RT: AsyncRuntime> Assembly<RT> {
             state: self.state.clone(),
             clock: self.clock.clone(),
             quorum: Arc::default(),
+            dtmf: router.dtmf().clone(),
             islands: self.islands.clone(),
             snapshot_inbox: Arc::new(SnapshotInbox::new(self.storage.snapshots.clone())),
             records: self.storage.records.clone(),

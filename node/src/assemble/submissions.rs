@@ -10,7 +10,9 @@ use super::Assembly;
 use super::tasks::spawn_critical;
 use crate::leader::{TermProgress, TermStarter};
 use crate::stopwatch::stopwatch;
-use crate::submit::{BatchLimits, Batcher, CommandRouter, Forwarder, Inbox, InboxLimits};
+use crate::submit::{
+    BatchLimits, Batcher, CommandRouter, DtmfRelay, Forwarder, Inbox, InboxLimits,
+};
 
 /// Handles to the pipeline that routes submitted commands, queues them and batches them into log
 /// entries.
@@ -41,6 +43,7 @@ impl<RT: AsyncRuntime> Assembly<RT> {
             inbox.clone(),
             forwarder,
             self.peer_probes.clone(),
+            DtmfRelay::new(self.node(), self.peers.clone(), self.directory.clone()),
         );
         let terms = TermStarter {
             raft: self.raft.clone(),

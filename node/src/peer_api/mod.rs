@@ -51,7 +51,7 @@ use crate::raft::stored::{
 use crate::raft::{NodeId, Types};
 use crate::replica::{Raft, ReplicaState};
 use crate::rpc::Caller;
-use crate::submit::answer_to_wire;
+use crate::submit::{DtmfRelay, answer_to_wire};
 
 pub use self::arrivals::SnapshotInbox;
 pub(crate) use self::compression::compress_stream;
@@ -67,6 +67,7 @@ pub struct PeerService<RT: AsyncRuntime> {
     /// The log clock, which observes the timestamps of replicated entries.
     pub clock: LogClock<RT>,
     pub quorum: Arc<QuorumCheck>,
+    pub dtmf: Arc<DtmfRelay<RT>>,
     /// Manages island mode (local survivability) on this node, or `None` if the node never runs it.
     pub islands: Option<Islands<RT>>,
     pub snapshot_inbox: Arc<SnapshotInbox>,
@@ -324,6 +325,14 @@ impl<RT: AsyncRuntime> Peer for PeerService<RT> {
         let (report, now) = (report.unwrap_or_default(), self.clock.estimate());
         self.vitals.service_reports.record::<RT>(principal, &report, now).map_err(refused)?;
         Ok(Response::new(v1::RelayServiceReportResponse {}))
+    }
+
+    async fn read_dtmf(
+        &self,
+        request: Request<v1::ReadDtmfRequest>,
+    ) -> Result<Response<v1::ReadDtmfResponse>, Status> {
+        self.authenticate_peer(&request)?;
+        Ok(Response::new(v1::ReadDtmfResponse { digits: self.dtmf.read(request.get_ref()) }))
     }
 
     async fn read_index(

@@ -33,7 +33,9 @@ use super::{Shared, caller, first_message, open_error};
 use crate::errors;
 use crate::replica::ReplicaState;
 use crate::rpc::SilenceVerdict;
-use crate::submit::{Answer, answer_to_wire, encode_response, loggable_age, submit_with_deadline};
+use crate::submit::{
+    Answer, DtmfRelay, answer_to_wire, encode_response, loggable_age, submit_with_deadline,
+};
 
 /// Maximum in-flight commands per stream. Further commands are not read, which applies
 /// backpressure.
@@ -154,6 +156,7 @@ impl<RT: AsyncRuntime> OpeningStream<RT> {
         let front_end = IngressStream {
             stream_loop: StreamLoop::new(self.requests, outbox, submit, arrivals, IN_FLIGHT_MAX),
             state: self.shared.state.clone(),
+            dtmf: self.shared.dtmf.clone(),
             caller: self.caller,
             ingress,
             silence: self.silence,
@@ -181,6 +184,7 @@ fn held_contacts(held: Vec<stored::HeldContact>) -> Result<Vec<HeldContact>, Rej
 struct IngressStream<RT: AsyncRuntime> {
     stream_loop: StreamLoop<RT, IngressRequest, IngressEvent>,
     state: ReplicaState,
+    dtmf: Arc<DtmfRelay<RT>>,
     caller: PrincipalId,
     ingress: PrincipalId,
     silence: SilenceVerdict,
@@ -214,6 +218,17 @@ impl<RT: AsyncRuntime> IngressStream<RT> {
                 },
                 StreamEvent::Response { tag, answer, already_closed, .. } => {
                     return Some(Ok(response_event(tag, answer, already_closed)));
+                }
+                StreamEvent::Message(IngressEvent {
+                    index,
+                    event: Some(Event::Happened(event)),
+                }) => {
+                    if let Some(event) = self.dtmf.reveal(event).await {
+                        return Some(Ok(IngressEvent {
+                            index,
+                            event: Some(Event::Happened(event)),
+                        }));
+                    }
                 }
                 StreamEvent::Message(message) => return Some(Ok(message)),
                 StreamEvent::Last(last) => {

@@ -58,7 +58,9 @@ use crate::read_index::ReadIndex;
 use crate::replica::ReplicaState;
 use crate::rpc::Caller;
 use crate::shutdown::Shutdown;
-use crate::submit::{Answer, ArrivalChecks, COMMAND_DEADLINE, Submitted, submit_with_deadline};
+use crate::submit::{
+    Answer, ArrivalChecks, COMMAND_DEADLINE, DtmfRelay, Submitted, submit_with_deadline,
+};
 
 type Submit = Arc<dyn Fn(Submitted) + Send + Sync>;
 
@@ -89,6 +91,7 @@ struct Shared<RT: AsyncRuntime> {
     principal: PrincipalId,
     state: ReplicaState,
     submit: Submit,
+    dtmf: Arc<DtmfRelay<RT>>,
     arrivals: ArrivalChecks,
     connections: Arc<Connections>,
     logins: Admission<RT>,
@@ -115,6 +118,7 @@ impl<RT: AsyncRuntime> Streams<RT> {
         principal: PrincipalId,
         state: ReplicaState,
         submit: Arc<dyn Fn(Submitted) + Send + Sync>,
+        dtmf: Arc<DtmfRelay<RT>>,
         sections: Vec<SessionSection>,
         shutdown: Shutdown,
     ) -> (Self, [VitalTask; 2]) {
@@ -139,6 +143,7 @@ impl<RT: AsyncRuntime> Streams<RT> {
             arrivals: ArrivalChecks::new(state.clone()),
             state,
             submit,
+            dtmf,
             connections,
             logins: Admission::new(LOGIN_RATE),
             attachments: Admission::new(ATTACH_RATE),

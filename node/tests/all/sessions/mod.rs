@@ -4,6 +4,7 @@ mod agents;
 mod calls;
 mod ingresses;
 mod islands;
+mod keypad;
 mod unserved;
 
 use std::collections::VecDeque;
