@@ -10,6 +10,7 @@ use proto::stored::v1 as stored;
 use tonic::transport::Channel;
 use tonic::{Code, Response, Status};
 
+use super::level_5::unary_calls;
 use crate::calls::older_node::{explain_unknown_query, explain_unknown_service};
 use crate::calls::query::{Question, boxed_put};
 use crate::connection::error::ClientError;
@@ -43,6 +44,11 @@ impl Question for api::ListServicesRequest {
             .await
             .map_err(|error| explain_unknown_query(error, level::SERVICE_HEALTH))
     });
+}
+
+unary_calls! {
+    ServicesClient since level::CALL_PRIVACY;
+    read get_lookup_secret(api::GetLookupSecretRequest, 0) -> api::LookupSecret;
 }
 
 impl Fresh for api::ListServicesResponse {

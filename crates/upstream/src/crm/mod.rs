@@ -7,6 +7,7 @@
 
 mod health;
 mod response;
+mod signing;
 #[cfg(test)]
 mod tests;
 
@@ -15,7 +16,7 @@ use std::sync::atomic::{AtomicU32, Ordering};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, SystemTime};
 
-use acd::codec::{card_rules_from_stored, number_plan_from_stored};
+use acd::codec::card_rules_from_stored;
 use acd::config::{self as centre, LookUp, NumberSource, ScreenPopRules};
 use acd::ids::ContactId;
 use acd::level;
@@ -32,6 +33,7 @@ use tokio::sync::{Semaphore, watch};
 use tokio::time::{Instant, timeout};
 
 use self::health::{CrmHealth, LookupFailure};
+use self::signing::LookupSigner;
 use crate::contact::{CALLBACK_ATTRIBUTE, channel, decode_attributes};
 use crate::numbers::NumberPlan;
 use crate::outbound::{OutboundClient, Post, Secret};
@@ -61,13 +63,9 @@ type CrmRules = BTreeMap<String, ScreenPopRules>;
 
 pub struct Crm {
     outbound: OutboundClient,
-    /// The secret that signs lookups, or `None` to leave them unsigned.
-    secret: Option<Secret>,
+    signer: LookupSigner,
     /// The telephone numbering plan of this gateway's site, from `gateway.toml`.
     pub numbers: NumberPlan,
-    /// The telephone numbering plans configured in the cluster, by site id. The plan under the
-    /// empty key applies to sites without their own.
-    number_plans: Mutex<BTreeMap<String, centre::NumberPlan>>,
     /// The cluster's feature level, which determines how the cluster normalises telephone numbers.
     feature_level: AtomicU32,
     /// The queues' CRM settings, or `None` until they are first loaded.
@@ -117,12 +115,12 @@ impl EnrichedContact {
 }
 
 impl Crm {
+    /// Creates the integration. Without `secret`, lookups are signed with the cluster's secret.
     pub fn new(secret: Option<Secret>, numbers: NumberPlan, services: ServiceRegistry) -> Self {
         Self {
             outbound: OutboundClient::new(),
-            secret,
+            signer: LookupSigner::new(secret),
             numbers,
-            number_plans: Mutex::default(),
             feature_level: AtomicU32::new(0),
             rules: watch::Sender::new(None),
             lookup_permits: Semaphore::new(LOOKUPS_MAX),
@@ -136,7 +134,11 @@ impl Crm {
         match client.ask(api::GetRulesRequest {}).await {
             Ok(rules) => {
                 self.feature_level.store(rules.version, Ordering::Relaxed);
-                self.update_number_plans(rules.numbers);
+                self.numbers.centre.update(rules.numbers, rules.allowed_prefixes);
+                let mut all = rules.cards.iter().filter_map(|card| card.rules.as_ref());
+                if all.any(|rules| rules.look_up.is_some()) {
+                    self.signer.refresh(client).await;
+                }
                 self.update_rules(rules.cards);
             }
             // Keep the cached rules.
@@ -209,14 +211,6 @@ impl Crm {
         self.rules.send_replace(Some(Arc::new(rules)));
     }
 
-    fn update_number_plans(&self, reported: Vec<api::get_rules_response::Numbers>) {
-        let plans = reported.into_iter().filter_map(|of| {
-            // A later release may have plans that this one cannot parse.
-            Some((of.site.unwrap_or_default(), number_plan_from_stored(of.plan?).ok()?))
-        });
-        *self.number_plans.lock().unwrap_or_else(PoisonError::into_inner) = plans.collect();
-    }
-
     /// Normalises a customer's telephone number in the same way as the cluster does for contacts at
     /// `site`. Returns `None` if the number should stay unchanged.
     fn normalise_number(
@@ -230,12 +224,12 @@ impl Crm {
             ..level::CANONICAL_CUSTOMERS => plan.in_full(number),
             _ => i18n::numbers::to_e164(plan, number, source),
         };
-        let dialled = self.number_plans.lock().unwrap_or_else(PoisonError::into_inner);
         if let Some(site) = site {
-            return complete(dialled.get(site).or_else(|| dialled.get(""))?);
+            return complete(&self.numbers.centre.plan_at(site)?);
         }
         // The site is the client's, and unknown here, so normalise only if all plans agree.
-        let mut wholes = dialled.values().map(complete);
+        let plans = self.numbers.centre.plans();
+        let mut wholes = plans.iter().map(complete);
         let first = wholes.next()?;
         if wholes.all(|other| other == first) { first } else { None }
     }
@@ -379,9 +373,7 @@ impl Crm {
         request: serde_json::Value,
     ) -> Result<Option<Bytes>, LookupFailure> {
         let body = Bytes::from(request.to_string());
-        let signed = self.secret.as_ref();
-        let signed = signed.map(|secret| secret.sign(id, SystemTime::now(), &body));
-        let headers = signed.unwrap_or_default();
+        let headers = self.signer.sign(id, &body);
         let asked = self.outbound.post(Post {
             url: look_up.url.as_str(),
             private_allowlist: &look_up.addresses,

@@ -70,7 +70,7 @@ async fn lookup_uses_normalised_number() {
         let plan = Some(number_plan_to_stored(&centre::NumberPlan::new(country)));
         api::get_rules_response::Numbers { site: site.map(str::to_owned), plan }
     });
-    crm.update_number_plans(dialled.into());
+    crm.numbers.centre.update(dialled.into(), Vec::new());
     let written = "030 1234567";
     let from = stored::Attribute { name: "from".to_owned(), value: written.to_owned() };
     let attributes = stored::Attributes { items: vec![from] }.encode_to_vec();

@@ -19,6 +19,7 @@ use super::StateGauge;
 use crate::api::auth::permissions::AccessRule::AnyOf;
 use crate::api::auth::permissions::ScopePolicy::{Commands, Denied, Irrelevant};
 use crate::api::auth::permissions::{ApiKeyUse, Method, READERS};
+use crate::api::common::ca_key::load_ca;
 use crate::api::common::intake::{MESSAGE_BYTES_MAX, authenticated_caller};
 use crate::api::context::ServiceContext;
 use crate::api::reads::service::Viewer;
@@ -37,6 +38,7 @@ pub(super) const METHODS: &[Method] = &[
         .api_keys(ApiKeyUse::Always),
     Method::new("/quorumcall.api.v1.Services/Submit", AnyOf(&[Operator, Admin]), Commands)
         .administrative(),
+    Method::new("/quorumcall.api.v1.Services/GetLookupSecret", AnyOf(&[Admin, Gateway]), Denied),
 ];
 pub(super) const SECTIONS: &[SessionSection] = &[];
 pub(super) const GAUGES: &[StateGauge] = &[
@@ -89,6 +91,14 @@ impl<RT: AsyncRuntime> ServiceHealthApi<RT> {
 
 #[service_macro::grpc_service]
 impl<RT: AsyncRuntime> Services for ServiceHealthApi<RT> {
+    async fn get_lookup_secret(
+        &self,
+        _: Request<api::GetLookupSecretRequest>,
+    ) -> Result<Response<api::LookupSecret>, Status> {
+        let secret = load_ca::<RT>(&self.0.secret_store).await?.lookup_secret();
+        Ok(Response::new(api::LookupSecret { secret }))
+    }
+
     async fn report(
         &self,
         message: Request<api::ReportServicesRequest>,

@@ -1,8 +1,11 @@
 //! Network tests of the API for ingresses, desktops and operators, against three in-process nodes.
 
+mod access_matrix;
 mod backups;
 mod centre;
 mod commands;
+mod complete_erasure;
+mod customer_links;
 mod customer_spellings;
 mod dashboards;
 mod erasure_lists;
@@ -10,6 +13,7 @@ mod export_pages;
 mod grpc;
 mod history;
 mod impact;
+mod lookup_secret;
 mod passwords;
 mod previews;
 mod providers;

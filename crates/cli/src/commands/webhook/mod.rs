@@ -1,6 +1,7 @@
 //! `quorumcall webhook`: delivery of events to external HTTP endpoints.
 
 mod change;
+mod lookup_secret;
 mod test_delivery;
 
 use std::io::Write;
@@ -41,6 +42,8 @@ pub enum WebhookVerb {
     Remove(WebhookRemoveArgs),
     /// Send a test event to a webhook and wait for the response.
     Test(WebhookTestArgs),
+    /// Print the secret that signs CRM lookups.
+    LookupSecret,
 }
 
 fn parse_webhook(text: &str) -> Result<WebhookId, String> {
@@ -50,7 +53,7 @@ fn parse_webhook(text: &str) -> Result<WebhookId, String> {
 impl Noun for WebhookVerb {
     fn effect(&self) -> Effect {
         match self {
-            Self::List(_) => Effect::Read,
+            Self::List(_) | Self::LookupSecret => Effect::Read,
             Self::Add(args) => Effect::for_dry_run(args.consent.dry_run),
             Self::Remove(args) => Effect::for_dry_run(args.consent.dry_run),
             Self::Test(_) => Effect::Change,
@@ -74,6 +77,7 @@ impl Noun for WebhookVerb {
             }
             Self::Remove(args) => change::remove(options, &conversation, args, terminal),
             Self::Test(args) => test_delivery::run(options, &conversation, args),
+            Self::LookupSecret => lookup_secret::run(options, &conversation),
         }
     }
 }
