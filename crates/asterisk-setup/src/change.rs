@@ -55,6 +55,13 @@ pub(crate) enum Action {
     RemoveInclude {
         include: &'static str,
     },
+    /// Adds options to existing endpoints.
+    SetOptions {
+        options: Vec<String>,
+        #[serde(skip)]
+        content: Vec<u8>,
+    },
+    RemoveOptions,
     SetOwner {
         uid: u32,
     },
@@ -79,6 +86,10 @@ impl Change {
             Action::Update { .. } => tr!("setup-change-update", path),
             Action::AddInclude { include } => tr!("setup-change-add-include", path, include),
             Action::RemoveInclude { include } => tr!("setup-change-remove-include", path, include),
+            Action::SetOptions { options, .. } => {
+                tr!("setup-change-set-options", path, options = options.join(", "))
+            }
+            Action::RemoveOptions => tr!("setup-change-remove-options", path),
             Action::SetOwner { uid } => tr!("setup-change-owner", path, uid),
             Action::Archive { copy } => tr!("setup-change-archive", path, copy = copy.display()),
             Action::Remove | Action::RemoveDirectory => tr!("setup-change-remove", path),
@@ -109,6 +120,8 @@ impl Change {
             Action::RemoveInclude { include } => {
                 edit_in_place(path, |old| includes::without(old, include))
             }
+            Action::SetOptions { content, .. } => edit_in_place(path, |_| content.clone()),
+            Action::RemoveOptions => edit_in_place(path, crate::endpoints::without_added),
             Action::SetOwner { uid } => chown(path, Some(*uid), None),
             Action::Archive { copy } => {
                 fs::create_dir_all(copy.parent().unwrap_or(copy))?;
@@ -153,11 +166,13 @@ fn edit_in_place(path: &Path, edit: impl Fn(&[u8]) -> Vec<u8>) -> io::Result<()>
     let new = edit(&old);
     let common = old.iter().zip(&new).take_while(|(old, new)| old == new).count();
     let file = OpenOptions::new().write(true).open(path)?;
-    if let Err(error) = file.write_all_at(&new[common..], common as u64) {
-        // A partial `#include` on a full disk would invalidate the whole file.
+    // The file grows first, so that a full disk leaves it unchanged.
+    let overlap = old.len().min(new.len());
+    if let Err(error) = file.write_all_at(&new[overlap..], overlap as u64) {
         file.set_len(old.len() as u64)?;
         return Err(error);
     }
+    file.write_all_at(&new[common..overlap], common as u64)?;
     file.set_len(new.len() as u64)?;
     file.sync_all()
 }

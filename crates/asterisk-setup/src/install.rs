@@ -13,7 +13,7 @@ use crate::plan::Plan;
 use crate::record::{RECORD_FILE, Record};
 use crate::samples::{self, DIAL_PLAN, Environment, HTTP, SAMPLES, Sample};
 use crate::softphone::{self, SoftphoneFile, SoftphoneSetup};
-use crate::{SetupArgs, dial_plan, includes, rejected, rtp_filter};
+use crate::{SetupArgs, dial_plan, endpoints, includes, rejected, rtp_filter};
 
 const DIRECTORY: Access = Access { mode: 0o755, uid: None, gid: None };
 
@@ -52,6 +52,8 @@ pub(crate) fn plan(args: &SetupArgs, console: &dyn Console) -> Result<Plan, Fail
     let queues = planner.update_moved_queues()?;
     planner.write_files()?;
     planner.create_recordings_directory();
+    // Precedes all other edits of the same files, because it carries their whole content.
+    planner.set_endpoint_options();
     planner.add_includes()?;
     planner.divert_moved_queues(queues.as_ref())?;
     planner.configure_softphone()?;
@@ -233,6 +235,21 @@ impl Planner<'_> {
         }
         self.check_transfers(path, &read_lossy(path)?.unwrap_or_default());
         Ok(())
+    }
+
+    fn set_endpoint_options(&mut self) {
+        for missing in endpoints::find_missing(&self.config_files, &self.record.settings.phones) {
+            let endpoints::MissingOptions { path, options, content } = missing;
+            let name = path.file_name().unwrap_or_default().to_string_lossy();
+            if self.layout.is_freepbx && !name.contains("custom") {
+                let options = options.join(", ");
+                self.plan.warnings.push(tr!("setup-options-generated", options));
+            } else if self.plan.changes.iter().all(|change| change.path != path)
+                && name != softphone::ENDPOINT.name
+            {
+                self.plan.push(path, Action::SetOptions { options, content });
+            }
+        }
     }
 
     fn add_includes(&mut self) -> Result<(), Failure> {

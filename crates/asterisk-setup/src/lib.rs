@@ -7,8 +7,8 @@
 //! ```
 //!
 //! The command owns the files that it creates from the samples in `deploy/asterisk`. Any other file
-//! only gains an `#include` line, in place, so it keeps its mode, its owner and links to it. Planning
-//! writes nothing. Changes are ordered so that Asterisk can load the configuration after each one,
+//! only gains an `#include` line or endpoints' options, in place, so it keeps its mode, its owner and
+//! links to it. Planning writes nothing. Changes are ordered so that Asterisk can load the configuration after each one,
 //! and running the command again completes an interrupted run.
 //!
 //! | module | purpose |
@@ -16,6 +16,8 @@
 //! | `args`, `plan` | the options; the plan and its output |
 //! | `install`, `undo` | the two planners |
 //! | `existing_gateway` | `--softphone`, which `quorumcall serve --asterisk` uses |
+//! | `endpoints` | the options of existing phones and trunks |
+//! | `rtp_filter` | the packet filter against crashed calls' audio |
 //! | `moved` | FreePBX queues whose calls go to Quorumcall |
 //! | `softphone` | the softphones' endpoint, and its prerequisites |
 //! | `samples`, `dial_plan` | the generated files; their conflicts with existing numbers |
@@ -27,6 +29,7 @@ mod args;
 mod change;
 mod console;
 mod dial_plan;
+mod endpoints;
 mod existing_gateway;
 mod includes;
 mod install;
@@ -45,6 +48,7 @@ use i18n::tr;
 pub use self::args::SetupArgs;
 use self::console::{Console, LocalConsole};
 use self::plan::Plan;
+pub use self::rtp_filter::RtpFilter;
 
 impl SetupArgs {
     /// Plans the setup or its undo, and applies the plan once it is confirmed.

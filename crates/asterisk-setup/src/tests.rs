@@ -458,3 +458,33 @@ fn every_sample_is_installed() {
         assert!(!name.ends_with(".conf") || samples::file_names().any(|it| it == name), "{name}");
     }
 }
+
+#[test]
+fn existing_endpoints_gain_missing_options_until_undone() {
+    let host = Host::new(&PLAIN);
+    let phones = "[desk](!)\ntype=endpoint\ncontext=office\n[201](desk)\nauth=201\n\
+                  [202](desk)\ncallerid=Ann <202>\n[202]\ntype=identify\nendpoint=202\n\
+                  [203](desk)\n[203](+)\nrtp_timeout=0\n;--\n[204](desk)\n--;\n#include trunks.conf\n";
+    let trunks = "[by-ip]\r\ntype = endpoint\r\n[match]\r\ntype = identify\r\nendpoint = by-ip\r\n\
+                  [login]\r\ntype = endpoint\r\noutbound_auth = login\r\nallow_transfer = yes\r\n";
+    host.write("etc/pjsip.conf", phones);
+    host.write("etc/trunks.conf", trunks);
+    host.write("etc/pjsip-backup.conf", trunks);
+    let before = host.snapshot();
+    let plan = host.plan("--site kyiv").unwrap();
+    let added = plan.changes.iter().filter_map(|change| match &change.action {
+        change::Action::SetOptions { options, .. } => Some(options.join(", ")),
+        _ => None,
+    });
+    let expected = [
+        "[201] rtp_timeout = 30, [202] rtp_timeout = 30",
+        "[by-ip] rtp_timeout = 30, [by-ip] allow_transfer = no, [by-ip] send_connected_line = no, \
+         [login] rtp_timeout = 30, [login] send_connected_line = no",
+    ];
+    assert_eq!(added.collect::<Vec<_>>(), expected);
+    host.run("--site kyiv");
+    let start = "[by-ip]\r\nrtp_timeout = 30 ; added by gateway setup\r\nallow_transfer = no ;";
+    assert!(host.read("etc/trunks.conf").starts_with(start));
+    host.run("--undo");
+    assert_eq!(host.snapshot(), before);
+}

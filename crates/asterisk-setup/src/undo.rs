@@ -12,7 +12,7 @@ use crate::layout::{Account, Layout, read_lossy};
 use crate::plan::Plan;
 use crate::record::{RECORD_FILE, Record};
 use crate::samples::{self, Environment};
-use crate::{SetupArgs, includes};
+use crate::{SetupArgs, endpoints, includes};
 
 pub(crate) fn plan(args: &SetupArgs, console: &dyn Console) -> Result<Plan, Failure> {
     // The undo must also work while Asterisk is down.
@@ -33,6 +33,9 @@ pub(crate) fn plan(args: &SetupArgs, console: &dyn Console) -> Result<Plan, Fail
                 content = includes::without(&content, include);
                 plan.push(&path, Action::RemoveInclude { include });
             }
+        }
+        if endpoints::without_added(&content) != content {
+            plan.push(&path, Action::RemoveOptions);
         }
         if refers_to_setup(&content) {
             plan.warnings.push(tr!("setup-reference-remains", path = path.display()));

@@ -9,6 +9,7 @@ mod asterisk;
 mod directory;
 mod join;
 mod node_process;
+mod rtp_filter;
 mod settings;
 mod setup;
 
@@ -73,7 +74,10 @@ async fn run_site(
         }
     });
     let served = match config {
-        Some(config) => run_gateway(dir, config, options, stop).await,
+        Some(config) => {
+            rtp_filter::monitor(dir.path(), &config, args.asterisk.is_some());
+            run_gateway(dir, config, options, stop).await
+        }
         None => {
             run_witness(dir, stop).await;
             Ok(())

@@ -1,7 +1,7 @@
 ### The health of gateways and external services.
 
 advice-conversations-overdue = Their queues are more than half full, or no queue takes their channel. Add agents or raise `length_max`. Agents can also resume them from the inbox.
-advice-pbx-feature-failing = For `amd`, load app_amd and run `quorumcall gateway setup`; until then, every answer goes to an agent. For sounds, install Asterisk's core sounds in that language; until then, flows read numbers in English.
+advice-pbx-feature-failing = For `current-dial-plan`, run `quorumcall gateway setup`; if you have edited the dial plan, copy the sample's changes into it and reload it. For `amd`, load app_amd and run `quorumcall gateway setup`; until then, every answer goes to an agent. For sounds, install Asterisk's core sounds in that language; until then, flows read numbers in English. For `rtp-filter`, run `nft --file stale-rtp.nft` as root in the site's directory; until then, a new call can receive a crashed call's audio.
 advice-queue-exit-missing = The flow does not exist, or the voicemail's queue lacks the channel `message`. Correct the queue's `closed`, `overflow` or `keys`.
 advice-sent-folder-failing = Customers receive the replies, and the transcripts have them. Check the mailbox's quota and `sent_folder`. The next copied reply clears the alarm.
 service-gateway-reporting = sends heartbeats
