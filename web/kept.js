@@ -2,7 +2,7 @@
  * What this browser notes of the contacts at hand, for all tabs of a person: a refresh in a conversation loses nothing.
  * @typedef {{
  *   phase?: string, since?: number, notes?: string, disposition?: string, isSolved?: boolean, promised?: number,
- *   isPaused?: boolean, isMissed?: boolean, isUnsaid?: boolean, asked?: Record<string, import('./targets.js').Target>,
+ *   isPaused?: boolean, isMutedLocally?: boolean, isMissed?: boolean, isUnsaid?: boolean, asked?: Record<string, import('./targets.js').Target>,
  * }} Kept what the agent does and since when; notes that are not at the contact centre yet; what was chosen; the time of
  *   a call that was promised; whether the recording is paused; whether a conversation was gone when the agent came back; whether
  *   the contact centre has yet to hear what was chosen; and whom the agent wanted to ask, by the ids of the questions

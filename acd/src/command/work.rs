@@ -117,8 +117,8 @@ pub enum WorkCommand {
         /// The contact of the consultation whose consulted party joins the conference.
         consult: ContactId,
     },
-    /// Mutes or unmutes the agent. The agent is unmuted automatically when the contact is put on
-    /// hold or transferred, or the conversation ends.
+    /// Mutes or unmutes the agent. A mute ends with the agent's conversation, and below
+    /// [`CALL_PRIVACY`](crate::level::CALL_PRIVACY) also with a hold.
     Mute {
         /// The contact on which the agent is muted or unmuted.
         contact: ContactId,

@@ -29,4 +29,4 @@ pub use progress::{Progress, parse_path};
 pub use secrets::Secrets;
 pub use session::{Attributes, Exit, Input, Instruction, LookupResult, OpeningHours, Session};
 pub use speech::Utterance;
-pub use surplus_keys::TYPING_PAUSE;
+pub use surplus_keys::{TYPING_PAUSE, is_payment_card};

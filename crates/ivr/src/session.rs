@@ -17,7 +17,7 @@ use acd::time::Millis;
 use crate::progress::Progress;
 use crate::secrets::Secrets;
 use crate::speech::{self, Utterance};
-use crate::surplus_keys::{SurplusKeys, TYPING_PAUSE};
+use crate::surplus_keys::{SurplusKeys, TYPING_PAUSE, is_payment_card};
 
 /// Attribute values by name.
 pub type Attributes = BTreeMap<String, String>;
@@ -437,7 +437,7 @@ impl Session {
             {
                 let (name, digits) = (attribute.to_string(), std::mem::take(&mut self.digits));
                 self.progress.discard_lookups_with(&name);
-                if *is_sensitive {
+                if *is_sensitive || is_payment_card(&digits) {
                     self.progress.attributes.remove(&name);
                     self.secrets.insert(name, digits);
                 } else {

@@ -33,6 +33,17 @@ fn is_card_number(digits: &str) -> bool {
     digits.len() >= 15 && weighted.map(|it| it / 10 + it % 10).sum::<u32>().is_multiple_of(10)
 }
 
+/// Returns whether `digits` is probably a payment card's number. Its first digits rule out IMEIs and SIM
+/// card numbers, which also pass the Luhn check.
+pub fn is_payment_card(digits: &str) -> bool {
+    let has_issuer = match digits.len() {
+        15 => digits.starts_with("34") || digits.starts_with("37"),
+        16 | 19 => digits.starts_with(['2', '3', '4', '5', '6']),
+        _ => false,
+    };
+    has_issuer && digits.bytes().all(|byte| byte.is_ascii_digit()) && is_card_number(digits)
+}
+
 impl SurplusKeys {
     /// Returns the state after a sensitive input that has ended with the last of its `keys`.
     pub fn after(keys: &str) -> Self {

@@ -218,6 +218,28 @@ fn sensitive_input_reaches_only_the_lookup() {
 }
 
 #[test]
+fn card_number_is_sensitive_in_any_input() {
+    let mut flow = Flow::clone(&bank());
+    for step in &mut flow.steps {
+        if let Action::Input { digits_max, is_sensitive: false, .. } = &mut step.action {
+            *digits_max = 20;
+        }
+    }
+    let flow = Arc::new(flow);
+    let cards = ["5555555555554444", "378282246310005"];
+    let (imei, mistyped) = ("356938035643809", "5555555555554445");
+    for digits in cards.into_iter().chain([imei, mistyped]) {
+        let (session, instruction) =
+            Session::start(flow.clone(), Progress::default(), Attributes::new(), &|_| true);
+        let mut caller = Caller { session, instruction };
+        caller.press("1").press(digits).press("#");
+        let is_stored = serde_json::to_string(caller.session.progress()).unwrap().contains(digits);
+        assert_eq!(is_stored, !cards.contains(&digits), "{digits}");
+        assert_eq!(caller.session.lookup_attributes()["account"], digits);
+    }
+}
+
+#[test]
 fn surplus_keys_of_sensitive_input_are_discarded_until_hash_or_a_pause() {
     let endings: [fn(&mut Caller); 3] = [
         |caller| _ = caller.press("#"),

@@ -26,20 +26,9 @@ impl Centre {
     /// Keeps a request to record or pause until the ingress confirms it.
     pub(crate) fn add_recording_request(&mut self, slot: Slot<Contact>, on: bool) {
         let now_ms = self.now().0;
-        let Some(controls) = self.controls_mut(slot) else { return };
-        if on {
-            settle_recording_request(controls, now_ms);
-        } else if controls.recording_request != Some(false) {
-            let pauses = &mut controls.unconfirmed_pauses;
-            let shortest = (0..pauses.len()).min_by_key(|at| duration_ms(&pauses[*at]));
-            if let Some(at) = shortest.filter(|_| pauses.len() >= PAUSES_MAX) {
-                pauses.remove(at);
-            }
-            pauses.push(UnconfirmedPause { from_ms: now_ms, until_ms: None });
+        if let Some(controls) = self.controls_mut(slot) {
+            request_recording(controls, on, now_ms);
         }
-        controls.recording_request = Some(on);
-        // Unlike a counter, log time also orders the requests of an island and the cluster.
-        controls.recording_request_id = now_ms.max(controls.recording_request_id.saturating_add(1));
     }
 
     /// Records whether a hold that is about to begin must still be applied by the ingress.
@@ -105,7 +94,7 @@ impl Centre {
         Ok(Reply::Done)
     }
 
-    /// Returns the controls of a call's current offer, which inherits nothing from earlier offers.
+    /// Returns the controls of a call's current offer, which inherits only a recording's pause.
     /// Returns `None` unless the contact is a call in conversation and the feature is enabled.
     pub(super) fn controls_mut(&mut self, slot: Slot<Contact>) -> Option<&mut ContactControls> {
         let contact = self.contacts.get(slot);
@@ -119,12 +108,17 @@ impl Centre {
             return None;
         }
         let (id, now_ms) = (contact.id.clone(), self.now().0);
+        let inherits_pause = self.supports_level(level::CALL_PRIVACY);
         self.prune_controls();
         let controls = self.features.call_controls.by_contact.entry(id).or_insert_with_key(|id| {
             ContactControls { contact: id.as_str().into(), ..ContactControls::default() }
         });
         if controls.token != with.token.0 {
-            settle_recording_request(controls, now_ms);
+            // The ingress may have missed the pause, or be another site's after a failover.
+            match inherits_pause && is_paused(controls) {
+                true => request_recording(controls, false, now_ms),
+                false => settle_recording_request(controls, now_ms),
+            }
             (controls.token, controls.confirmed) = (with.token.0, None);
             (controls.is_hold_pending, controls.flow) = (false, None);
         }
@@ -150,6 +144,28 @@ impl Centre {
             self.features.call_controls.by_contact.remove(id);
         }
     }
+}
+
+fn is_paused(controls: &ContactControls) -> bool {
+    let is_confirmed =
+        controls.confirmed.is_some_and(|it| it.recording() == RecordingState::Paused);
+    controls.recording_request.map_or(is_confirmed, |on| !on)
+}
+
+fn request_recording(controls: &mut ContactControls, on: bool, now_ms: u64) {
+    if on {
+        settle_recording_request(controls, now_ms);
+    } else if controls.recording_request != Some(false) {
+        let pauses = &mut controls.unconfirmed_pauses;
+        let shortest = (0..pauses.len()).min_by_key(|at| duration_ms(&pauses[*at]));
+        if let Some(at) = shortest.filter(|_| pauses.len() >= PAUSES_MAX) {
+            pauses.remove(at);
+        }
+        pauses.push(UnconfirmedPause { from_ms: now_ms, until_ms: None });
+    }
+    controls.recording_request = Some(on);
+    // Unlike a counter, log time also orders the requests of an island and the cluster.
+    controls.recording_request_id = now_ms.max(controls.recording_request_id.saturating_add(1));
 }
 
 fn settle_recording_request(controls: &mut ContactControls, now_ms: u64) {

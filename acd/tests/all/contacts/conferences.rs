@@ -305,21 +305,20 @@ fn dtmf_digits_are_validated_and_never_printed() {
 }
 
 #[test]
-fn mute_lasts_until_unmute_or_hold() {
+fn mute_lasts_through_a_hold_until_unmute() {
     let mut s = consulting();
     mute(&mut s, "cust", true);
     mute(&mut s, "cust", true);
     assert!(s.contact("cust").is_muted());
     s.hold("cust");
+    mute(&mut s, "cust", false);
     let muted = |muted| ContactEvent::Muted { muted };
     let history = s.history("cust");
-    let expected = [&muted(true), &muted(false), &ContactEvent::Held];
+    let expected = [&muted(true), &ContactEvent::Held, &muted(false)];
     assert_eq!(history[history.len() - 3..], expected);
-    let token = s.token("cust");
-    let held = WorkCommand::Mute { contact: contact("cust"), token, muted: true };
-    assert_eq!(s.refused("anna", held).code(), "wrong-state");
-    s.retrieve("cust");
     mute(&mut s, "cust", true);
+    s.retrieve("cust");
+    assert!(s.contact("cust").is_muted());
     s.transfer("cust", to_agent("petro"));
     assert!(!s.contact("cust").is_muted(), "the mute applied to Anna only");
 }

@@ -81,8 +81,32 @@ fn recording_state_is_unknown_without_the_ingress() {
 }
 
 #[test]
-fn next_agent_inherits_neither_request_nor_confirmation() {
-    let mut s = talking(level::LATEST);
+fn next_agent_inherits_a_pending_or_confirmed_pause() {
+    type History = fn(&mut Scene);
+    let histories: [(History, Option<bool>); 4] = [
+        (|s| record(s, false), Some(false)),
+        (|s| drop(report(s, paused(0))), Some(false)),
+        (|s| [false, true].into_iter().for_each(|on| record(s, on)), None),
+        (|_| (), None),
+    ];
+    for (before, inherited) in histories {
+        let mut s = talking(level::LATEST);
+        s.add_ready_agent("petro", "kyiv", &[("support", 1)]);
+        before(&mut s);
+        s.transfer("c1", to_agent("petro"));
+        s.connect("c1");
+        restore(&mut s);
+        assert_eq!(report(&mut s, None).recording_request, inherited);
+        assert_eq!(pauses(&s).contains(&None), inherited.is_some());
+        record(&mut s, true);
+        assert_eq!(report(&mut s, None).recording_request, Some(true));
+        assert!(!pauses(&s).contains(&None));
+    }
+}
+
+#[test]
+fn next_agent_inherits_nothing_at_level_6() {
+    let mut s = talking(level::CONFIRMED_CONTROLS);
     s.add_ready_agent("petro", "kyiv", &[("support", 1)]);
     report(&mut s, paused(0));
     record(&mut s, false);
@@ -116,4 +140,14 @@ fn controls_are_not_stored_before_the_upgrade() {
     let (contact, token) = (contact("c1"), s.token("c1"));
     let report = ContactCommand::ReportControls { contact, token, state: None };
     assert_eq!(s.refused("edge-kyiv", report).code(), "needs-upgrade");
+}
+
+#[test]
+fn hold_ends_a_mute_at_level_6() {
+    let mut s = talking(level::CONFIRMED_CONTROLS);
+    let mute = WorkCommand::Mute { contact: contact("c1"), token: s.token("c1"), muted: true };
+    s.work("c1", |contact, token| WorkCommand::Mute { contact, token, muted: true });
+    s.hold("c1");
+    assert!(!s.contact("c1").is_muted());
+    assert_eq!(s.refused("anna", mute).code(), "wrong-state");
 }

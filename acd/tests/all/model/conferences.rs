@@ -16,7 +16,9 @@ impl Model {
         match self.c(id).stage {
             Stage::Held { .. } => {}
             Stage::Connected => {
-                self.mute(id, false)?;
+                if self.feature_level < 7 {
+                    self.mute(id, false)?;
+                }
                 self.split_conference(id);
                 self.cm(id).stage = Stage::Held { since: self.now };
                 self.emit_contact_event(id, ContactEvent::Held);
@@ -41,7 +43,9 @@ impl Model {
     }
 
     pub fn mute(&mut self, id: &ContactId, muted: bool) -> Outcome {
-        if self.c(id).stage != Stage::Connected {
+        let is_held = matches!(self.c(id).stage, Stage::Held { .. });
+        let can_mute = self.c(id).stage == Stage::Connected || is_held && self.feature_level >= 7;
+        if !can_mute {
             return Err(self.wrong_state(id));
         }
         if std::mem::replace(&mut self.cm(id).muted, muted) != muted {

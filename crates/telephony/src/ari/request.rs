@@ -358,6 +358,15 @@ impl Request {
             .with("direction", "in")
     }
 
+    /// Builds a request that keeps the caller ID of `channel` from the channels that it is bridged
+    /// with. PJSIP sends no identity without a valid number, whatever a trunk's settings.
+    ///
+    /// ARI's `inhibitConnectedLineUpdates` would not cover the update that follows when a third
+    /// channel, such as a recorder, leaves the bridge.
+    pub fn hide_caller_id(channel: &str) -> Self {
+        Self::set_variable(channel, "CALLERID(num-valid)", "0")
+    }
+
     /// Builds a request that plays DTMF `digits` to the party on `channel`.
     pub fn send_dtmf(channel: &str, digits: &str) -> Self {
         Self::new("POST", format!("channels/{}/dtmf", encode_segment(channel))).with("dtmf", digits)

@@ -158,6 +158,8 @@ pub enum CallTimer {
     Beep(u32),
     /// Repeats a failed request to mute or unmute the recording.
     RetryRecorderMute,
+    /// The keypad's tones have ended, unless more were requested meanwhile.
+    TonesPlayed,
     /// A timer for the caller's prompts.
     Prompt(PromptTimer),
     /// A timer for a predictive line.

@@ -19,6 +19,7 @@ impl Call {
         self.stop_audio(&agent, &ChannelAudio::Silence);
         let bridge = self.new_id("early");
         self.request(Request::create_bridge(&bridge));
+        self.request(Request::hide_caller_id(&agent));
         self.request(Request::join(&bridge, &[channel, &agent]));
         self.early_bridge = Some(bridge);
     }

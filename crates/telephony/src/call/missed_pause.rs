@@ -18,14 +18,15 @@ impl Call {
 
     /// Handles the unhandled `digits` of the agent's `channel`.
     pub fn on_key_log(&mut self, channel: String, digits: &str) {
+        let has_missed_pause = digits.contains(&self.context.config.recordings.pause_key);
+        // The pause also applies if the agent has since transferred the call.
+        if has_missed_pause {
+            self.on_record_request(false);
+        }
         if self.leg.as_ref().is_none_or(|leg| leg.channel != channel) {
             return;
         }
         self.recording.has_key_log = true;
-        let has_missed_pause = digits.contains(&self.context.config.recordings.pause_key);
-        if has_missed_pause {
-            self.on_record_request(false);
-        }
         // The upload of a part that has ended still needs the log.
         if has_missed_pause && self.is_being_recorded() {
             self.request(key_log::clear(&channel));

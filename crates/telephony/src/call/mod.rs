@@ -42,6 +42,7 @@ mod legs;
 mod missed_pause;
 mod monitoring;
 mod outbound;
+mod pause_marker;
 mod pbx_state;
 mod pickup;
 mod prompts;
@@ -57,7 +58,7 @@ mod verdict;
 #[cfg(test)]
 mod tests;
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -213,8 +214,7 @@ pub struct Call {
     /// The offers that are waiting for their cluster event, as a map from offer token to contact
     /// id. The connector learnt of these offers by querying the cluster's state.
     expected_offers: BTreeMap<u64, String>,
-    /// The ids of the latest DTMF requests, oldest first.
-    played_dtmf: VecDeque<u64>,
+    keypad: dtmf::KeypadTones,
     /// The agent's consultations during this call, by each consultation's own contact id.
     consults: BTreeMap<String, Consult>,
     /// A connected leg that is waiting for its offer from the cluster.
@@ -229,6 +229,8 @@ pub struct Call {
     /// The legs of the supervisors who are monitoring the call.
     monitors: Vec<Monitor>,
     recording: Recording,
+    /// The customer's channel that has the pause marker, if any. Empty if the marker is unknown.
+    marked_channel: Option<String>,
     /// The reports of recording, mute and hold, by offer token.
     controls: BTreeMap<u64, controls::ControlSync>,
     /// The number of the latest probe that precedes such a report.
@@ -250,6 +252,8 @@ impl Call {
         Self {
             context,
             contact: contact.to_owned(),
+            recording: Recording::new(arrival.is_recording_paused),
+            marked_channel: None,
             arrival,
             customer,
             contact_state: ContactState::NotEnqueued,
@@ -265,14 +269,13 @@ impl Call {
             leg: None,
             offer_sites: BTreeMap::new(),
             expected_offers: BTreeMap::new(),
-            played_dtmf: VecDeque::new(),
+            keypad: dtmf::KeypadTones::default(),
             consults: BTreeMap::new(),
             standby_leg: None,
             pickups: pickup::Pickups::default(),
             ring_all: ring_all::RingAll::default(),
             replacements: Replacements::default(),
             monitors: Vec::new(),
-            recording: Recording::default(),
             controls: BTreeMap::new(),
             probe_counter: 0,
             stereo: None,
@@ -530,6 +533,7 @@ impl Call {
             CallTimer::AfterConversation => self.on_release_timeout(),
             CallTimer::MusicStopped => self.retry_music_stop(),
             CallTimer::RetryRecorderMute => self.retry_recorder_mute(),
+            CallTimer::TonesPlayed => self.on_tones_played(),
             CallTimer::Beep(count) => self.play_pending_beeps(count),
             CallTimer::FlowReturn(timer) => self.on_flow_return_due(timer),
             CallTimer::Settled(token) => _ = self.ring_all.unsettled.take_if(|it| *it == token),

@@ -135,6 +135,7 @@ impl Call {
         self.bridge_channels(&room);
         self.reconcile_stereo();
         self.update_recorder_mutes();
+        self.reconcile_pause_marker();
         for request in std::mem::take(&mut self.deferred) {
             self.request(request);
         }
@@ -213,6 +214,10 @@ impl Call {
         for leg in self.legs_mut().filter(is_new) {
             leg.stage = LegStage::Talking;
             asked = RequestPurpose::Bridging(leg.token);
+        }
+        let line = self.line();
+        for channel in channel_ids.iter().filter(|channel| line.as_ref() != Some(*channel)) {
+            self.request(Request::hide_caller_id(channel));
         }
         let channel_ids: Vec<&str> = channel_ids.iter().map(String::as_str).collect();
         self.request_with_reply(Request::join(bridge, &channel_ids), asked);

@@ -5,7 +5,8 @@
 //! has the rules and the date.
 //!
 //! A variable on the agent's channel stores the last part's name and the agent's choices for a
-//! restarted connector: `2026-12-21/pbx1-1797746878.0-2@support,paused`.
+//! restarted connector: `2026-12-21/pbx1-1797746878.0-2@support,paused`. A pause belongs to the call,
+//! and lasts until an agent resumes recording (see `pause_marker`).
 
 use std::time::Duration;
 
@@ -51,8 +52,8 @@ pub(super) struct Recording {
     last_part: Option<String>,
     /// Whether the agent requested recording, regardless of the queue's sampling rate.
     is_wanted: bool,
-    /// Whether the agent has paused recording, for example while taking a card number.
-    is_paused: bool,
+    /// Whether an agent has paused recording, for example while taking a card number.
+    pub(super) is_paused: bool,
     /// Whether the agent has paused or resumed since the cluster last sent the requested state.
     has_recent_choice: bool,
     /// The number of recordings that this connector has started for the call.
@@ -109,6 +110,10 @@ impl ConfirmationBeeps {
 }
 
 impl Recording {
+    pub(super) fn new(is_paused: bool) -> Self {
+        Self { is_paused, ..Self::default() }
+    }
+
     /// Returns the name prefix shared by all of the call's recording files.
     fn prefix(&self) -> Option<String> {
         self.last_part.as_deref().and_then(split_part_name).map(|(place, _)| place.to_owned())
@@ -130,12 +135,21 @@ struct ActivePart {
     name: String,
     recorder: RecorderState,
     mute: RecorderMute,
+    /// Whether the recording is muted only for the keypad's tones, which is not reported as a pause.
+    is_masking_tones: bool,
     awaits_mute_retry: bool,
 }
 
 impl ActivePart {
     fn new(bridge: String, name: String, recorder: RecorderState, mute: RecorderMute) -> Self {
-        Self { bridge, name, recorder, mute, awaits_mute_retry: false }
+        Self { bridge, name, recorder, mute, is_masking_tones: false, awaits_mute_retry: false }
+    }
+
+    fn reported_mute(&self) -> RecorderMute {
+        match self.mute {
+            RecorderMute::Muted if self.is_masking_tones => RecorderMute::Audible,
+            mute => mute,
+        }
     }
 }
 
@@ -183,7 +197,7 @@ impl Call {
 
     /// Returns the recording's state once Asterisk has applied the requests sent so far.
     pub(super) fn recording_state(&self) -> RecordingState {
-        match self.active_part().map(|part| part.mute) {
+        match self.active_part().map(ActivePart::reported_mute) {
             Some(RecorderMute::Uncertain) => RecordingState::Unspecified,
             Some(RecorderMute::Audible) => RecordingState::On,
             _ if self.recording.is_paused => RecordingState::Paused,
@@ -191,20 +205,24 @@ impl Call {
         }
     }
 
-    /// Mutes the recording during a pause or a hold by the agent's phone, and unmutes it otherwise.
+    /// Mutes the recording during a pause, a hold by the agent's phone or the keypad's tones.
     /// The recording stays as it is after its agent has left.
     pub(super) fn update_recorder_mutes(&mut self) {
         let Some(part) = self.active_part().filter(|part| !part.awaits_mute_retry) else { return };
         let (is_paused, phone_hold) = (self.recording.is_paused, self.phone_hold_state());
-        if part.mute == RecorderMute::Uncertain && !is_paused && phone_hold.is_none() {
+        let has_tones = self.keypad.is_playing();
+        if part.mute == RecorderMute::Uncertain && !is_paused && !has_tones && phone_hold.is_none()
+        {
             return; // The phone's hold state is being queried.
         }
         let is_silenced = is_paused || phone_hold == Some(true) && self.needs_hold_music();
         // The sides go first, so that they never contain more than the mono recording.
-        self.update_stereo_mutes(is_silenced);
+        self.update_stereo_mutes(is_silenced || has_tones);
         let Some(part) = &mut self.recording.current_part else { return };
-        let requests = part.mute.set(&part.name, is_silenced);
-        if !requests.is_empty() {
+        let reported = part.reported_mute();
+        let requests = part.mute.set(&part.name, is_silenced || has_tones);
+        part.is_masking_tones = has_tones && !is_silenced;
+        if part.reported_mute() != reported {
             self.report_pause_state();
         }
         let purpose = RequestPurpose::RecorderMute(self.recording.part_count);
@@ -375,13 +393,14 @@ impl Call {
     }
 
     /// Resumes recording after a connector restart. `saved` is the recording state that the
-    /// previous connector stored in the `QC_RECORDING` channel variable.
-    pub(super) fn recover_recording(&mut self, saved: Option<&str>) {
+    /// previous connector stored on the agent's channel, and `is_marked` the customer's pause marker.
+    pub(super) fn recover_recording(&mut self, saved: Option<&str>, is_marked: bool) {
         if let Some(saved) = saved {
             self.restore_recording(saved);
             // Without a part, the log is not read, but the key that resumes must not stay in it.
             self.recording.has_key_log = self.recording.current_part.is_none();
         }
+        self.recording.is_paused |= is_marked;
         if self.recording.current_part.is_none() {
             self.request_recording();
         }
@@ -435,7 +454,7 @@ impl Call {
     }
 
     fn report_pause_state(&mut self) {
-        match self.recording.current_part.as_ref().map(|part| part.mute) {
+        match self.recording.current_part.as_ref().map(ActivePart::reported_mute) {
             Some(RecorderMute::Muted) => self.report_part_event(PartEvent::Paused),
             Some(RecorderMute::Audible) => self.report_part_event(PartEvent::Resumed),
             // The previous connector may have exited before it wrote the pause to the journal.
@@ -459,12 +478,13 @@ impl Call {
         self.recording.current_part = None;
     }
 
-    /// Clears the agent's record and pause requests, so that they do not apply to the next agent.
+    /// Ends the agent's part and request to record. A pause also applies to the next agent.
     pub(super) fn reset_recording_choices(&mut self) {
         self.report_part_end();
         let last_part = self.recording.last_part.take();
         let part_count = self.recording.part_count;
-        self.recording = Recording { last_part, part_count, ..Recording::default() };
+        self.recording =
+            Recording { last_part, part_count, ..Recording::new(self.recording.is_paused) };
     }
 
     /// Handles a DTMF digit from the current agent, which may complete the key sequence that starts

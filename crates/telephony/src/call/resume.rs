@@ -120,7 +120,8 @@ impl Call {
                 false => PendingConfirmation::Verdict,
             };
         let line = call.leg.as_ref().and_then(|leg| inventory.channels.get(&leg.channel));
-        call.recover_recording(line.and_then(|line| line.variable("QC_RECORDING")));
+        let saved = line.and_then(|line| line.variable("QC_RECORDING"));
+        call.recover_recording(saved, super::pause_marker::is_marked(channel));
         call.recover_stereo(inventory);
         call.report_part_start();
         call.query_phone_holds();
@@ -261,6 +262,7 @@ impl Call {
     fn resend_lost_requests(&mut self, inventory: &Inventory) {
         self.sync_bridges(inventory);
         self.reset_lost_joins();
+        self.invalidate_pause_marker();
         let is_talking =
             |leg: &&Leg| leg.stage == LegStage::Talking && self.talk_bridge().is_some();
         if let Some(token) = self.leg.as_ref().filter(is_talking).map(|leg| leg.token) {

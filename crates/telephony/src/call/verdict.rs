@@ -141,7 +141,9 @@ impl Call {
             _ => {}
         }
         self.customer = Customer::Absent;
-        let arrival = Arrival { announcement: 0, ..std::mem::take(&mut self.arrival) };
+        let is_recording_paused = self.recording.is_paused;
+        let arrival =
+            Arrival { announcement: 0, is_recording_paused, ..std::mem::take(&mut self.arrival) };
         self.actions.push(CallAction::Reenqueue { line, arrival });
         true
     }

@@ -42,7 +42,7 @@ const chooseTarget = async (interaction, purpose) => (await lazy.target()).choos
 function controlsOf(interaction) {
   const {contact, isMuted: muted, conversation} = interaction
   const {state, channel} = contact
-  const [enabled, isHeld, isConnected] = [isTalking(contact), state === 'held', state === 'connected']
+  const [enabled, isHeld] = [isTalking(contact), state === 'held']
   const isRecording = recordingStatus(contact, interaction.saved.isPaused).canPause
   const isCustomer = !contact.consult_of
   /** @type {(Control | false)[]} */
@@ -53,7 +53,7 @@ function controlsOf(interaction) {
       icon: 'mic',
       key: 'M',
       run: () => interaction.setMuted(!muted),
-      enabled: isConnected,
+      enabled,
       active: muted,
     },
     conversation !== undefined && {

@@ -6,7 +6,7 @@ import {act} from '../../../seat.js'
 import {get} from '../../core/api.js'
 import {CrmPop} from './crm.js'
 import {reportFailure} from './errors.js'
-import {isCall} from './model.js'
+import {isCall, isTalking} from './model.js'
 
 /** How long ending a contact waits for its notes. Slower notes are still delivered afterwards. */
 const NOTES_WAIT_MS = 1_000
@@ -40,16 +40,17 @@ export class Interaction {
   onRelease = () => {}
   /** The call's legs on this tab's softphone. @type {import('../../softphone/leg.js').Leg[]} */
   legs = []
-  /** Whether the softphone is muted without the cluster's confirmation. */
-  isMutedLocally = false
   #markLive = () => {}
   /** Settles when the conversation starts or the contact is gone. The cluster accepts no notes earlier. */
   #live = new Promise(resolve => {
     this.#markLive = () => resolve(undefined)
   })
 
-  /** @param {import('./model.js').Contact} contact @param {() => void} onChange */
-  constructor(contact, onChange) {
+  /**
+   * @param {import('./model.js').Contact} contact @param {() => void} onChange
+   * @param {boolean} [predatesSession] Whether the agent had the contact before this tab's session began.
+   */
+  constructor(contact, onChange, predatesSession = false) {
     this.contact = contact
     this.key = keyOf(contact)
     this.onChange = onChange
@@ -62,6 +63,9 @@ export class Interaction {
     const loaded = this.loadScreenPop()
     if (!this.isLive) Promise.all([loaded, this.#live]).then(() => this.#loadFinalWait())
     if (isCall(contact)) this.#loadCallbackRule()
+    // Another browser may have muted the call without reaching the cluster.
+    if (isCall(contact) && this.saved.isMutedLocally === undefined)
+      remember(contact, {isMutedLocally: predatesSession && isTalking(contact)})
     // A reload interrupted the request.
     if (this.saved.isUnsaid) this.#saveDisposition().catch(reportFailure)
   }
@@ -75,8 +79,9 @@ export class Interaction {
     return this.contact.state === 'offered'
   }
 
+  /** Includes a softphone's mute that the cluster has not confirmed, which the browser keeps across reloads. */
   get isMuted() {
-    return this.isMutedLocally || this.contact.muted
+    return (this.legs.length > 0 && this.saved.isMutedLocally) || this.contact.muted
   }
 
   get isCampaignCall() {
@@ -97,7 +102,7 @@ export class Interaction {
   /** @param {import('./model.js').Contact} contact */
   update(contact) {
     this.contact = contact
-    if (contact.muted) this.isMutedLocally = false
+    if (contact.muted && this.saved.isMutedLocally) remember(contact, {isMutedLocally: false})
     if (this.isLive) this.#markLive()
   }
 
@@ -142,7 +147,7 @@ export class Interaction {
   /** A softphone mutes itself first, because its audio continues while the cluster is unreachable. @param {boolean} muted */
   async setMuted(muted) {
     const isLocal = this.legs.length > 0
-    this.isMutedLocally = muted && isLocal
+    remember(this.contact, {isMutedLocally: muted && isLocal})
     try {
       await this.send('mute', {muted})
     } catch (error) {

@@ -154,8 +154,7 @@ export class AgentSoftphone {
     }
     for (const call of this.#calls) {
       call.legs = this.#phone.state.legs.filter(leg => this.#callOn(leg) === call)
-      // The leg of a held call may carry a consultation.
-      const isMuted = call.isMuted && call.contact.state === 'connected'
+      const {isMuted} = call
       for (const leg of call.legs) if (leg.isMuted !== isMuted) leg.setMuted(isMuted)
     }
     for (const [leg, samples] of this.#reported) {

@@ -272,8 +272,9 @@ impl Call {
         }
         // Keeping the bridge keeps its recording in one file.
         self.pbx.replace(old_channel, &channel);
-        if let Some(bridge) = self.pbx.bridge_of(&channel) {
-            self.request(Request::join(&bridge.id, &[&channel]));
+        if let Some(bridge) = self.pbx.bridge_of(&channel).map(|bridge| bridge.id.clone()) {
+            self.request(Request::hide_caller_id(&channel));
+            self.request(Request::join(&bridge, &[&channel]));
         }
         if self.leg.as_ref().is_some_and(|leg| leg.channel == channel) {
             if token != dialled_token {

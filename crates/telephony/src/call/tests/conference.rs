@@ -182,5 +182,5 @@ fn retried_dtmf_is_played_once_and_never_to_a_colleague() {
         scenario.apply_event(tones(id));
     }
     scenario.call.happened("question", tones(7));
-    assert_eq!(scenario.take_actions(), ["POST dtmf", "POST dtmf"]);
+    assert_eq!(scenario.take_actions(), ["POST dtmf", "POST dtmf", "wake tonesplayed"]);
 }

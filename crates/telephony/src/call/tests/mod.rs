@@ -12,6 +12,7 @@ mod external;
 mod hold;
 mod orphaned;
 mod outbound;
+mod privacy;
 mod prompts;
 mod recording;
 mod restart;
@@ -19,6 +20,8 @@ mod ring_all;
 mod softphones;
 mod stereo;
 mod transfers;
+
+use std::collections::VecDeque;
 
 use acd::ids::{Seq, SiteId};
 use acd::reply::{Reply, Verdict};
@@ -172,6 +175,10 @@ impl Scenario {
                 Some(match action {
                     // Time limits are tested separately.
                     CallAction::SendRequest(request, _) if limit(&request).is_some() => {
+                        return None;
+                    }
+                    // So are the caller IDs and the pause marker.
+                    CallAction::SendRequest(request, _) if privacy::is_safeguard(&request) => {
                         return None;
                     }
                     // So is the repeated stopping of music.

@@ -103,7 +103,8 @@ impl SoftphoneCall {
             CallAction::SendRequest(request, _) => Some(request.clone()),
             _ => None,
         };
-        self.actions.iter().filter_map(request).collect()
+        let requests = self.actions.iter().filter_map(request);
+        requests.filter(|request| !super::privacy::is_safeguard(request)).collect()
     }
 
     #[track_caller]

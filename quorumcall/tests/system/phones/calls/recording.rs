@@ -210,6 +210,9 @@ fn controls_used_during_a_connector_outage_take_effect() {
         call.until_hears("music").await;
         let retrieve = work::Retrieve { contact: contact.clone(), token };
         desktop.send_work(Command::Retrieve(retrieve)).await;
+        call.until_silent().await;
+        let unmute = work::Mute { contact: contact.clone(), token, muted: false };
+        desktop.send_work(Command::Mute(unmute)).await;
         call.until_hears("anna").await;
         desktop.send_work(record(true)).await;
         desktop.wait_for_recording(&contact, RecordingState::On).await;

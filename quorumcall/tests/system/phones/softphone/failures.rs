@@ -118,7 +118,6 @@ fn conversation_survives_page_laptop_and_gateway_failures() {
         // A reload preserves mute and hold.
         anna.perform("Mute");
         call.until_silent().await;
-        // Muting is local until it is committed, and a reload restores only committed state.
         centre
             .cli()
             .watch_until(&["contact", "show", &contact], |json| json["live"]["muted"] == true);
@@ -143,6 +142,9 @@ fn conversation_survives_page_laptop_and_gateway_failures() {
         call.until_silent().await;
         kyiv.gateway.start();
         poll_until("the old leg ends", || !kyiv.softphone_legs().contains(&old_legs[0]));
+        anna.until_hears(CUSTOMER);
+        assert!(call.audible_voices().await.is_empty());
+        anna.reload();
         anna.until_hears(CUSTOMER);
         assert!(call.audible_voices().await.is_empty());
         anna.perform("Unmute");
