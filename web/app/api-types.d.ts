@@ -23,6 +23,8 @@ export type Account = {
   signed_in_at: string | null
   /** Number of SSH keys. */
   ssh_keys: number
+  /** The only SSO identity that can sign in to the account; null if the account is not bound. */
+  sso: SsoBinding | null
 }
 
 /** A request to deactivate or reactivate an account. */
@@ -3425,6 +3427,14 @@ export type SkippedRows = {
   rows: number
   /** The reason in the user's language. */
   text: string
+}
+
+/** A user at the OpenID provider, to whom an account is bound. */
+export type SsoBinding = {
+  bound_at: string | null
+  issuer: string
+  /** The provider's permanent id for the user: the `sub` claim. */
+  subject: string
 }
 
 /** The forecast and the staffing of one day. */

@@ -11,8 +11,6 @@ contacts-empty = No contacts found
 contacts-empty-detail = Try fewer words, a longer period or fewer filters. Contacts appear here once they are closed.
 contacts-deleted = Contacts that closed before { $date } have been deleted under the retention policy.
 contacts-exporting = Preparing the export…
-contacts-export-cut = Only the latest contacts were exported: { $count }
-contacts-export-cut-detail = Export shorter periods to get the rest.
 contacts-call = Call
 
 contacts-record = Contact

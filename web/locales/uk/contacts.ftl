@@ -11,8 +11,6 @@ contacts-empty = Звернень не знайдено
 contacts-empty-detail = Спробуйте менше слів, довший період або менше фільтрів. Звернення з’являються тут після завершення.
 contacts-deleted = Звернення, завершені до { $date }, видалено згідно зі строком зберігання.
 contacts-exporting = Готуємо експорт…
-contacts-export-cut = Експортовано лише останні звернення: { $count }
-contacts-export-cut-detail = Щоб отримати решту, експортуйте коротші періоди.
 contacts-call = Подзвонити
 
 contacts-record = Звернення

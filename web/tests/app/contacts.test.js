@@ -95,13 +95,6 @@ test('an export works through a gateway of the previous release', async () => {
   assert.equal(search.contacts.length, 2)
 })
 
-test('an export stops at its limit', async () => {
-  servePages(99, () => Array(1000).fill({amendments: []}))
-  const search = searchFor('')
-  await search.readForExport(isWanted)
-  assert.deepEqual([search.contacts.length, search.next], [10_000, '10'])
-})
-
 test('a search continues past pages without a match', async () => {
   servePages(3, page => [{...CONTACT, agent: page === 3 ? 'olha' : 'ivan'}])
   const search = searchFor('team=day')

@@ -142,11 +142,13 @@ fn answers_survive_reload_transfer_and_site_loss() {
     let next = || deliveries.recv_timeout(TEST_TIMEOUT).expect("a delivery").event();
     let event = std::iter::repeat_with(next).find(|event| event["subject"] == "debt").unwrap();
     assert_eq!(event["data"]["script"]["answers"], answers, "{event}");
-    let export = || centre.world.must_run(&["report", "contacts", "--linearizable", "--file", "-"]);
+    // Lviv is still down, and may have records of its own.
+    let run = |line: &[&str]| centre.world.must_run(&[line, &["--allow-incomplete"]].concat());
+    let export = || run(&["report", "contacts", "--linearizable", "--file", "-"]);
     let csv = export();
     let columns = "script,stopped_at_step,answer_amount,answer_mobile,answer_pays,answer_when";
     assert!(csv.contains(columns) && csv.contains("late,,120.50,"), "{csv}");
-    let subject = crate::world::json(&centre.world.must_run(&["customer", "export", CUSTOMER]));
+    let subject = crate::world::json(&run(&["customer", "export", CUSTOMER]));
     assert_eq!(subject["contacts"][0]["script"]["answers"], answers);
     centre.world.must_run(&["customer", "erase", CUSTOMER, "--yes", "--reason", "test"]);
     let csv = export();

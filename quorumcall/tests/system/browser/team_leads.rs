@@ -127,6 +127,21 @@ fn supervisor_finds_complaint_through_site_loss() {
     page.wait_for_all(&["No contacts found"]);
     assert_accessible(&page);
 
+    // The export has the displayed order, one field per column, and whole notes.
+    page.select_option("Disposition", "Solved");
+    search(&page, "MARTA example", 2);
+    wait_for_first_row(&page, "too");
+    page.click("button", "Arrived");
+    wait_for_first_row(&page, "twice");
+    let csv = download_csv(&page);
+    assert!(
+        csv[1].contains(r#","E-mail","Marta Example","'+380441234567","Mistakes","#),
+        "{csv:?}"
+    );
+    assert!(csv[0].contains(r#","Notes","Period start"#), "{csv:?}");
+    assert!(csv[1].contains(&format!(",\"{COMPLAINT}\",")) && csv[2].contains("too."), "{csv:?}");
+    wait_for_audit_entry(&centre, "contact export", 2);
+
     // Kyiv loses its node, and the gateway that served the page.
     drop(kyiv);
     centre.world.signal("kyiv", Signal::KILL);
@@ -143,24 +158,9 @@ fn supervisor_finds_complaint_through_site_loss() {
     page.press("Escape");
     page.wait_for_script("document.activeElement.matches('qc-table tbody button')");
 
-    // The export has the displayed order, one field per column, and whole notes.
-    page.select_option("Disposition", "Solved");
-    search(&page, "MARTA example", 2);
-    wait_for_first_row(&page, "too");
-    page.click("button", "Arrived");
-    wait_for_first_row(&page, "twice");
-    let csv = download_csv(&page);
-    assert!(
-        csv[1].contains(r#","E-mail","Marta Example","'+380441234567","Mistakes","#),
-        "{csv:?}"
-    );
-    assert!(csv[0].contains(r#","Notes","Period start"#), "{csv:?}");
-    assert!(csv[1].contains(&format!(",\"{COMPLAINT}\",")) && csv[2].contains("too."), "{csv:?}");
-
     let filter = wait_for_audit_entry(&centre, "report contacts", 1)["filter"].to_string();
     assert!(filter.contains("text=") && !filter.contains("refund"), "{filter}");
     assert_eq!(wait_for_audit_entry(&centre, "contact show", 1)["subject"], "mistake-1");
-    wait_for_audit_entry(&centre, "contact export", 2);
 
     page.click("button", "Period:");
     page.click("menuitemradio", "Yesterday");

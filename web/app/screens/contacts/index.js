@@ -163,11 +163,6 @@ export async function mount({root, toolbar, signal, user, onLocation}) {
     search = own
     list.ariaBusy = 'false'
     render()
-    if (own.next)
-      toast(t('contacts-export-cut', {count: formatNumber(own.contacts.length)}), {
-        tone: 'warn',
-        detail: t('contacts-export-cut-detail'),
-      })
     return true
   }
   const title = () => joinParts([titleOf(search), formatRange(search.period)])

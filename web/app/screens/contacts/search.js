@@ -1,5 +1,6 @@
 /** Pages through the closed contacts that a URL selects. */
 import {ApiError, get} from '../../core/api.js'
+import {EXPORT_ROWS_MAX, requireComplete} from '../../core/export-guard.js'
 import {periodOf} from '../reports/period.js'
 import {amend} from './contact.js'
 
@@ -26,8 +27,6 @@ const FEW_RESULTS_TIMEOUT_MS = 3000
 const NO_RESULTS_TIMEOUT_MS = 20_000
 const PAGE_SIZE = 200
 const EXPORT_PAGE_SIZE = 1000
-/** An export reads no further page once it has this many contacts. */
-const EXPORT_MAX = 10_000
 
 export class Search {
   /** @type {ListedContact[]} */
@@ -82,13 +81,14 @@ export class Search {
     while (this.next && needsMore() && isWanted())
   }
 
-  /** Reads all contacts of a new search, which the audit log records as an export. @param {() => boolean} isWanted */
+  /** Reads all contacts of a new search, or throws. The audit log records an export. @param {() => boolean} isWanted */
   async readForExport(isWanted) {
     const limit = EXPORT_PAGE_SIZE
     // A gateway of the previous release rejects `export`, and audits each page as a search.
     const retryUnmarked = (/** @type {unknown} */ error) =>
       error instanceof ApiError && error.status === 400 ? this.#readPage({limit}) : Promise.reject(error)
     do await this.#readPage({limit, export: true}).catch(retryUnmarked)
-    while (this.next && this.contacts.length < EXPORT_MAX && isWanted())
+    while (this.next && this.contacts.length < EXPORT_ROWS_MAX && isWanted())
+    if (isWanted()) requireComplete({isIncomplete: this.isIncomplete, hasMore: this.next})
   }
 }

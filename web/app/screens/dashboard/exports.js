@@ -12,7 +12,6 @@ import {stageName} from './shared.js'
 /** @typedef {import('./centre.js').Centre} Centre */
 
 const PAGE_SIZE = 1000
-const CONTACTS_MAX = 10_000
 
 /** @param {string} id */
 const heading = id => (id === 'started' ? timeHeading(t('dashboard-started')) : t(`dashboard-${id}`))
@@ -68,14 +67,17 @@ export function exportQueues(queues, time) {
 
 /** Exports a queue's waiting and active contacts. The audit log records the export. @param {Centre} centre @param {string} queue */
 export async function exportLiveContacts(centre, queue) {
-  /** By id, because positions shift between pages. @type {Map<string, import('./actions/waiting-contact.js').LiveContact>} */
-  const contacts = new Map()
-  for (let skip = 0; skip < CONTACTS_MAX; skip += PAGE_SIZE) {
-    const page = await get('/v1/contacts', {queue, skip, limit: PAGE_SIZE, export: true})
-    for (const contact of page.contacts) contacts.set(contact.contact, contact)
-    if (skip + PAGE_SIZE >= page.total) break
-  }
-  const rows = [...contacts.values()].map(({contact, attributes, channel, state, agent, arrived_at}) => [
+  /** @type {import('./actions/waiting-contact.js').LiveContact[]} */
+  const contacts = []
+  /** @type {string | null} */
+  let cursor = null
+  do {
+    // Queue positions change between pages, but the order of creation does not.
+    const page = await get('/v1/contacts', {queue, order: 'created', cursor, limit: PAGE_SIZE, export: true})
+    contacts.push(...page.contacts)
+    cursor = page.next_cursor
+  } while (cursor)
+  const rows = contacts.map(({contact, attributes, channel, state, agent, arrived_at}) => [
     contact,
     attributes.name,
     attributes.from || attributes.callback || attributes.to,

@@ -1,7 +1,9 @@
 /** Mean scores, each with its count and margin of error. Agents are listed by name, because ranks would be chance. */
+import {toastError} from '../../components/toast.js'
 import {badge, button, card, emptyState, statTile} from '../../components/widgets.js'
 import {get, now} from '../../core/api.js'
 import {h, patch, svg} from '../../core/dom.js'
+import {requireComplete} from '../../core/export-guard.js'
 import {addDays, formatNumber, joinParts} from '../../core/format.js'
 import {LOCALE, t} from '../../core/i18n.js'
 import {plainTable, sum} from '../dashboard/shared.js'
@@ -122,8 +124,14 @@ export async function showReport(context) {
     .map(row => ({...row, name: directory.name('agent', row.agent)}))
     .sort((one, other) => one.name.localeCompare(other.name, LOCALE))
   const csv = withConstants(csvRows(agents), periodColumns(period, now()))
-  const save = () => downloadCsv(joinParts([context.title, formatRange(period)]), csv)
-  patch(controls, !isOwn && button(t('reports-export-csv'), {icon: 'download', onclick: save}))
+  const save = async () => {
+    requireComplete({isIncomplete: report.incomplete})
+    downloadCsv(joinParts([context.title, formatRange(period)]), csv)
+  }
+  patch(
+    controls,
+    !isOwn && button(t('reports-export-csv'), {icon: 'download', onclick: () => save().catch(toastError)}),
+  )
   patch(
     body,
     report.incomplete && incompleteBanner(),

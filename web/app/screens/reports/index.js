@@ -2,6 +2,7 @@
 import {banner, button, emptyState, errorState, loadingState, outOfScopeState, tabs} from '../../components/widgets.js'
 import {now} from '../../core/api.js'
 import {h, patch} from '../../core/dom.js'
+import {requireComplete} from '../../core/export-guard.js'
 import {joinParts, timeZone} from '../../core/format.js'
 import {t} from '../../core/i18n.js'
 import {setQuery} from '../../core/router.js'
@@ -108,8 +109,10 @@ export async function mount({root, toolbar, signal, onLocation}) {
   let view
   const title = () => joinParts([t(`reports-subject-${report.subject}`), formatRange(report.period)])
   const save = async () => {
-    const [name, columns] = [title(), report.parameterColumns()]
-    downloadCsv(name, withConstants((await view)?.csv() ?? [], columns))
+    const [own, name, columns] = [report, title(), report.parameterColumns()]
+    const rows = (await view)?.csv() ?? []
+    requireComplete(own)
+    downloadCsv(name, withConstants(rows, columns))
   }
   // A shared link names its days, so that it shows the same report tomorrow.
   const url = () => {

@@ -1,13 +1,15 @@
-//! Erasure of a customer's data. The customer's number travels in request bodies, so that it does
-//! not appear in the logs of proxies.
+//! Export and erasure of a customer's data. The customer's number travels in request bodies, so that
+//! it does not appear in the logs of proxies.
 
 use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
 
 use acd::customer_id::{plain, without_fillers};
+use acd::features::conversations::INBOX_ATTRIBUTE;
 use acd::limits::CUSTOMER_BYTES_MAX;
 use acd::time::Millis;
-use hyper::Response;
+use client::customer_export::CustomerExport;
+use hyper::{Response, StatusCode};
 use proto::api::v1 as api;
 use proto::api::v1::administration_client::AdministrationClient;
 use proto::erased::ErasedList;
@@ -18,7 +20,7 @@ use serde::{Deserialize, Serialize};
 use super::{ADMIN_ROLES, Reason, stale_revision};
 use crate::cluster::request_context::RequestContext;
 use crate::protocol::pagination::PAGE_SIZE_MAX;
-use crate::protocol::problem::Problem;
+use crate::protocol::problem::{InputError, Problem};
 use crate::protocol::query::{Parameter, Query};
 use crate::protocol::responses::{Body, DONE, ok};
 use crate::routing::{Access, Change, Json, Route};
@@ -38,6 +40,18 @@ struct ErasureQuery {
     /// Phone number with its country code, or the customer ID that the ingress assigned.
     #[schemars(length(min = 1, max = CUSTOMER_BYTES_MAX))]
     customer: String,
+}
+
+/// A customer whose data is exported.
+#[derive(Debug, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+struct CustomerExportQuery {
+    /// Phone number with its country code, or the customer ID that the ingress assigned.
+    #[schemars(length(min = 1, max = CUSTOMER_BYTES_MAX))]
+    customer: String,
+    /// Whether to return an export with `gaps`, instead of the error `export-incomplete`.
+    #[serde(default)]
+    allow_incomplete: bool,
 }
 
 /// A customer to erase.
@@ -63,6 +77,8 @@ struct ErasurePlan {
     recordings: usize,
     /// Number of live contacts. Pending callbacks are cancelled; the others are stored anonymously.
     live: usize,
+    /// Number of live chats, e-mails and messenger conversations, which the erasure ends at once.
+    conversations: usize,
     last_contact_at: Option<Time>,
     /// Whether there may be further records. The erasure removes those too.
     incomplete: bool,
@@ -86,6 +102,7 @@ struct ErasureList {
 struct Found {
     closed: Vec<api::RecordedContact>,
     live: usize,
+    conversations: usize,
     incomplete: bool,
 }
 
@@ -121,6 +138,18 @@ pub(super) fn routes() -> Vec<Route> {
             )
             .with_body::<ErasureQuery>()
             .with_response::<ErasurePlan>(&[(200, "The plan. Nothing was changed.")]),
+        Route::post("/v1/admin/customer-exports", Access::Session, export)
+            .calls("Reads/ListRecords")
+            .historical()
+            .with_docs(
+                "exportCustomer",
+                "Export all data of a customer, for a subject access request",
+                "Requires a user session and one of these roles: viewer, supervisor, operator, \
+                 admin. Recorded in the audit log. Fails with `export-incomplete` if any data is \
+                 unreachable or hidden from the caller.",
+            )
+            .with_body::<CustomerExportQuery>()
+            .with_response::<CustomerExport>(&[(200, "The customer's data.")]),
         Route::action("/v1/admin/erasures", erase)
             .calls("Administration/EraseCustomer")
             .historical()
@@ -170,7 +199,7 @@ async fn preview(
     let customer = parse_customer(&customer)?;
     let found = find_contacts(&context, customer).await?;
     let revision = found.revision();
-    let Found { closed, live, incomplete } = found;
+    let Found { closed, live, conversations, incomplete } = found;
     let similar = match closed.is_empty() && live == 0 {
         true => similar_numbers(&context, customer).await?,
         false => BTreeSet::new(),
@@ -181,11 +210,28 @@ async fn preview(
         contacts: closed.len(),
         recordings: closed.iter().filter(|contact| has_recording(contact)).count(),
         live,
+        conversations,
         last_contact_at: times.max().and_then(format_time),
         incomplete,
         recordings_may_remain: may_hide_recordings(&context).await,
         similar,
     }))
+}
+
+async fn export(
+    context: RequestContext,
+    Json(CustomerExportQuery { customer, allow_incomplete }): Json<CustomerExportQuery>,
+) -> Result<Response<Body>, Problem> {
+    let customer = parse_customer(&customer)?;
+    let export = CustomerExport::read(&context.client, Some(&context.key), customer, true).await?;
+    if export.incomplete && !allow_incomplete {
+        let gaps = export.gaps.iter();
+        let gaps = gaps.map(|gap| InputError { message: gap.code().into(), ..Default::default() });
+        let why = i18n::error_text!("http-export-incomplete");
+        let problem = Problem::from_text(StatusCode::CONFLICT, "export-incomplete", why);
+        return Err(problem.with_errors(gaps.collect()));
+    }
+    Ok(ok(&export))
 }
 
 /// Returns whether some recordings may have no link to their customer, or `None` if unknown.
@@ -244,6 +290,10 @@ async fn search(
         let page = context.query(request.clone()).await?;
         found.closed.extend(page.contacts);
         found.live = found.live.max(page.live.len());
+        let has_inbox = |it: &&api::ContactStatus| {
+            decode_attributes(&it.attributes).contains_key(INBOX_ATTRIBUTE)
+        };
+        found.conversations = found.conversations.max(page.live.iter().filter(has_inbox).count());
         found.incomplete |= page.incomplete;
         request.after = page.next;
         if request.after.is_none() {

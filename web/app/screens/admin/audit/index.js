@@ -7,6 +7,7 @@ import {button, emptyState, errorState, loadingState, searchBox} from '../../../
 import {now} from '../../../core/api.js'
 import {commandLabel} from '../../../core/commands.js'
 import {h, patch} from '../../../core/dom.js'
+import {EXPORT_ROWS_MAX, requireComplete} from '../../../core/export-guard.js'
 import {addDays, dayOf, instantOf, joinParts, timeZone} from '../../../core/format.js'
 import {t} from '../../../core/i18n.js'
 import {setQuery} from '../../../core/router.js'
@@ -18,7 +19,6 @@ import {readEntries} from './entries.js'
 /** @typedef {import('./entries.js').AuditEntry} AuditEntry */
 
 const PAGE_SIZE = 100
-const EXPORT_MAX = 50_000
 const TYPING_MS = 300
 const PERIODS = ['1', '7', '30', '90', 'all', 'custom']
 const PERIOD_DEFAULT = '7'
@@ -50,7 +50,8 @@ export function filterOf(query) {
 
 /** @param {Record<string, string>} filter */
 async function exportCsv(filter) {
-  const {entries, next} = await readEntries(filter, EXPORT_MAX)
+  const {entries, next, incomplete} = await readEntries(filter, EXPORT_ROWS_MAX)
+  requireComplete({isIncomplete: incomplete, hasMore: next})
   const columns = ['user', 'origin', 'command', 'object', 'reason', 'rejected', 'changes', 'hash']
   const head = [`${t('admin-time')} (${timeZone()})`, 'UTC', ...columns.map(id => t(`admin-${id}`))]
   const rows = entries.map(entry => {
@@ -60,8 +61,7 @@ async function exportCsv(filter) {
     return [timeOf(entry), ...cells.map(cell => cell ?? '')]
   })
   saveFile(`audit-${dayOf(now())}.csv`, toCsv([head, ...rows]), 'text/csv')
-  const detail = next ? t('admin-export-truncated') : undefined
-  toast(t('admin-exported', {count: rows.length}), {tone: next ? 'warn' : 'good', detail})
+  toast(t('admin-exported', {count: rows.length}), {tone: 'good'})
 }
 
 /** Builds the filters, which write to the page's query. @param {URLSearchParams} query */

@@ -1,15 +1,16 @@
-// Erasure of a customer's data, on request under data protection law.
+// Export and erasure of a customer's data, on request under data protection law.
 
 import {FieldError} from '../../../components/dialog.js'
 import {clearFieldErrors, field, setFieldError, validate} from '../../../components/field.js'
 import {confirmPlan} from '../../../components/plan-dialog.js'
 import {toastError} from '../../../components/toast.js'
 import {button, card} from '../../../components/widgets.js'
-import {change, describeError, get, post} from '../../../core/api.js'
+import {ApiError, change, describeError, get, post} from '../../../core/api.js'
 import {h, patch} from '../../../core/dom.js'
 import {formatDateTime, formatNumber} from '../../../core/format.js'
 import {t} from '../../../core/i18n.js'
 import {callout, facts, inputValue, planOf, saveFile} from '../section.js'
+import {exportControls} from './export.js'
 
 /** @typedef {import('../../../api-types.js').ErasurePlan} ErasurePlan */
 
@@ -23,10 +24,9 @@ const readPlan = customer => post('/v1/admin/erasures/preview', {customer})
  * @param {string} customer
  * @param {ErasurePlan} plan
  */
-function planView(
-  customer,
-  {contacts, recordings, live, last_contact_at: last, incomplete, recordings_may_remain: mayRemain},
-) {
+function planView(customer, plan) {
+  const {contacts, recordings, live, conversations, incomplete} = plan
+  const {last_contact_at: last, recordings_may_remain: mayRemain} = plan
   return h(
     'div',
     {class: 'stack'},
@@ -40,7 +40,8 @@ function planView(
     contacts + live === 0 && callout(t('admin-erasure-no-records'), 'warn'),
     incomplete && callout(t('admin-erasure-incomplete'), 'warn'),
     mayRemain !== false && callout(t('admin-erasure-recordings-may-remain'), 'warn'),
-    live > 0 && callout(t('admin-erasure-live')),
+    conversations > 0 && callout(t('admin-erasure-conversation'), 'warn'),
+    live > (conversations ?? 0) && callout(t('admin-erasure-live'), 'warn'),
   )
 }
 
@@ -65,18 +66,19 @@ function erase(customer, found) {
       if (inputValue(form, 'confirmation') !== customer) {
         throw new FieldError('confirmation', t('admin-erasure-mismatch'))
       }
-      // The audit log cannot be erased.
-      if (reason.includes(customer)) throw new FieldError('reason', t('admin-erasure-reason-private'))
       const revision = plan?.revision
       // After a failure, the next attempt needs a new plan.
       plan = undefined
-      return change('POST', '/v1/admin/erasures', {customer, revision, reason})
+      return change('POST', '/v1/admin/erasures', {customer, revision, reason}).catch(error => {
+        // The plan has validated the customer, so only the reason can be invalid.
+        throw error instanceof ApiError && error.status === 400 ? new FieldError('reason', error.message) : error
+      })
     },
   })
 }
 
 /** @param {import('../section.js').SectionContext} context */
-export async function mount({page}) {
+export async function mount({page, signal}) {
   const result = h('div', {class: 'stack', 'aria-live': 'polite'})
   const listBody = h('div', {class: 'card__body'})
   const customerField = field({
@@ -138,10 +140,14 @@ export async function mount({page}) {
       const onclick = () => confirm(customer, plan).catch(toastError)
       // A number without its country code would erase nothing, yet look like an erasure.
       const isAmbiguous = plan.similar.length > 0
-      const actions = isAmbiguous ? plan.similar.map(suggestion) : [button(t('admin-erase'), {kind: 'danger', onclick})]
+      const {save, status} = exportControls(customer, signal)
+      const actions = isAmbiguous
+        ? plan.similar.map(suggestion)
+        : [save, button(t('admin-erase'), {kind: 'danger', onclick})]
       result.replaceChildren(
         isAmbiguous ? callout(t('admin-erasure-similar'), 'warn') : planView(customer, plan),
         h('div', {class: 'row row--wrap'}, ...actions),
+        status,
       )
     } catch (error) {
       setFieldError(form, 'customer', describeError(error))
