@@ -19,13 +19,15 @@ use storage::{RecordStore, SnapshotStore, StorageError};
 
 use super::DIR;
 use super::cluster::{ReleasedCluster, current_binary, node_command};
-use super::environment::{AFTER_LEVEL_4, AFTER_LEVEL_5, run_at};
+use super::environment::{AFTER_LEVEL_4, AFTER_LEVEL_5, AFTER_LEVEL_6, run_at};
 use crate::sites::text;
 
 /// Names of the backups made by earlier releases, each with the number of calls in its cluster.
 /// Every closed call has a record.
 const BACKUPS: [(&str, usize); 3] =
     [("backup", 1_600), ("backup-5d74c742", 600), ("backup-092e8bd4", 605)];
+/// The contacts of the level 6 cluster. The release listed 44 live ones, and reported 579 closed ones.
+pub const LEVEL_6_CONTACTS: usize = 623;
 
 /// Loads the state from a node's snapshot and verifies it against the stored hash.
 fn load_verified_snapshot(disk: &RealDisk) -> Centre {
@@ -99,7 +101,7 @@ fn restore(name: &str, ca_options: &[&str]) -> PathBuf {
 }
 
 /// Compares a restored data directory with the facts in `NAME.json`.
-fn assert_fully_restored(data: &Path, name: &str, calls: usize) {
+pub fn assert_fully_restored(data: &Path, name: &str, calls: usize) {
     let disk = RealDisk::new(data);
     let records = records(&disk);
     let mut found = summarise_state(&load_verified_snapshot(&disk), &records);
@@ -124,28 +126,35 @@ fn released_backups_restore_completely() {
 }
 
 /// Returns the contents of a node's prompts, voicemails and imported lists.
-fn read_assets(data_dir: &Path) -> BTreeSet<Vec<u8>> {
+pub fn read_assets(data_dir: &Path) -> BTreeSet<Vec<u8>> {
     let files = std::fs::read_dir(data_dir.join("assets")).expect("assets");
     files.map(|file| std::fs::read(file.unwrap().path()).unwrap()).collect()
 }
 
+/// Restores the plain and the encrypted backups of `fixture`, whose cluster had `contacts` contacts.
+fn check_backups_with_assets(fixture: &str, contacts: usize) {
+    const PASSPHRASE: &str = "correct horse battery staple";
+    let original = ReleasedCluster::unpack(fixture);
+    let file = original.dir.join("passphrase").display().to_string();
+    for (variant, passphrase, options) in [
+        ("", String::new(), &["--new-authority"][..]),
+        ("-encrypted", format!("{PASSPHRASE}\n"), &["--passphrase-file", &file]),
+        ("-encrypted-bom", format!("\u{feff}{PASSPHRASE}\r\n"), &["--passphrase-file", &file]),
+    ] {
+        std::fs::write(&file, passphrase).expect("writable");
+        let data = restore(&format!("backup-{fixture}{variant}"), options);
+        assert_fully_restored(&data, &format!("backup-{fixture}"), contacts);
+        assert!(read_assets(&data) == read_assets(&original.data_dir(1)), "{variant}");
+    }
+}
+
 #[test]
 fn plain_and_encrypted_level_5_backups_restore_with_their_assets() {
-    const PASSPHRASE: &str = "correct horse battery staple";
     // The release listed 43 live contacts, and reported 568 closed ones.
-    const CONTACTS: usize = 611;
-    run_at(AFTER_LEVEL_5, || {
-        let original = ReleasedCluster::unpack("1fe1c4e5");
-        let file = original.dir.join("passphrase").display().to_string();
-        for (variant, passphrase, options) in [
-            ("", String::new(), &["--new-authority"][..]),
-            ("-encrypted", format!("{PASSPHRASE}\n"), &["--passphrase-file", &file]),
-            ("-encrypted-bom", format!("\u{feff}{PASSPHRASE}\r\n"), &["--passphrase-file", &file]),
-        ] {
-            std::fs::write(&file, passphrase).expect("writable");
-            let data = restore(&format!("backup-1fe1c4e5{variant}"), options);
-            assert_fully_restored(&data, "backup-1fe1c4e5", CONTACTS);
-            assert!(read_assets(&data) == read_assets(&original.data_dir(1)), "{variant}");
-        }
-    });
+    run_at(AFTER_LEVEL_5, || check_backups_with_assets("1fe1c4e5", 611));
+}
+
+#[test]
+fn plain_and_encrypted_level_6_backups_restore_with_their_assets() {
+    run_at(AFTER_LEVEL_6, || check_backups_with_assets("57352271", LEVEL_6_CONTACTS));
 }

@@ -32,6 +32,13 @@ pub fn node_command(binary: &Path, subcommand: &str, data_dir: &Path) -> Command
     command
 }
 
+/// Unpacks `FIXTURE.tar.gz` into `dir`.
+pub fn unpack_into(fixture: &str, dir: &Path) {
+    let mut tar = Command::new("tar");
+    tar.arg("-xmf").arg(format!("{DIR}/{fixture}.tar.gz")).arg("-C").arg(dir);
+    assert!(tar.status().expect("tar").success());
+}
+
 /// A three-node cluster whose data was written by an earlier release. Dropping it kills the nodes.
 pub struct ReleasedCluster {
     /// The unpacked archive, and the nodes' logs.
@@ -55,9 +62,7 @@ impl ReleasedCluster {
     /// shorter timeouts make sites suspect or trigger elections on a busy machine.
     pub fn unpack(fixture: &str) -> Self {
         let dir = test_support::folder(env!("CARGO_TARGET_TMPDIR"), &format!("released-{fixture}"));
-        let mut tar = Command::new("tar");
-        tar.arg("-xmf").arg(format!("{DIR}/{fixture}.tar.gz")).arg("-C").arg(&dir);
-        assert!(tar.status().expect("tar").success());
+        unpack_into(fixture, &dir);
         let operator = Operator::at(dir.join("cluster/operator.identity"));
         let cluster = Self { dir, operator, nodes: BTreeMap::new() };
         for node in NODES {

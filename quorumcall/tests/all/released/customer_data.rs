@@ -1,4 +1,4 @@
-//! Writes, reads and traces every kind of stored customer data in the level 5 fixture.
+//! Writes, reads and traces every kind of stored customer data in the fixtures from level 5.
 //!
 //! [`super::rollback`] and [`super::formats`] share this workload. A change that stores customer
 //! data in a new place or format must make [`Customer::write`] reach that code, and add a read to
@@ -75,7 +75,8 @@ impl Customer {
     fn reads(&self) -> Vec<String> {
         let Self { id, number, marker } = self;
         vec![
-            format!("customer export {number} -o json"),
+            // Released nodes cannot list the customer's campaign rows, which the last line reads.
+            format!("customer export {number} --allow-incomplete -o json"),
             format!("contact show {id} -o json"),
             format!("contact show {id}-voicemail -o json"),
             format!("recording search {marker} -o json"),
@@ -188,6 +189,7 @@ impl Customer {
             queue: QUEUE.into(),
             attributes: self.attributes().as_bytes().to_vec().into(),
             wav: self.audio().into(),
+            age_ms: 0,
         };
         client.deliver_voicemail(&voicemail).await.unwrap();
     }
@@ -197,7 +199,8 @@ impl Customer {
         let list = format!("phone,name,consent\n{number},{marker},form\n");
         fs::write(cluster.dir.join("list.csv"), list).expect("writable");
         let options = "--list list.csv --caller-id +380442000000 --yes --reason test";
-        cluster.run_ok(&format!("campaign create {id} --queue {QUEUE} {options}"));
+        let zone = "--time-zone Europe/Kyiv";
+        cluster.run_ok(&format!("campaign create {id} --queue {QUEUE} {zone} {options}"));
     }
 }
 

@@ -1,6 +1,7 @@
 /* A preloaded library that adapts processes to the released fixtures. It adds FIXTURE_CLOCK_OFFSET
  * seconds to the wall clock, and replaces the port of the stored node addresses (127.66.x.x:7800)
- * with FIXTURE_PORT. Monotonic clocks and all other addresses are unchanged. */
+ * with FIXTURE_PORT. The stored addresses on 127.0.0.1 move to that port too, each on a host of its
+ * own in 127.66.91.0/24. Monotonic clocks and all other addresses are unchanged. */
 #define _GNU_SOURCE
 #include <arpa/inet.h>
 #include <dlfcn.h>
@@ -11,6 +12,10 @@
 
 #define STORED_NETWORK 0x7f42 /* 127.66 */
 #define STORED_PORT 7800
+#define LOCAL_HOSTS 0x7f425b01 /* 127.66.91.1 */
+
+/* The external services of the clusters, and the node, web app and chat of the served site. */
+static const int STORED_LOCAL_PORTS[] = {9, 7400, 8400, 8401};
 
 static long long offset_s;
 static int port;
@@ -39,6 +44,12 @@ int clock_gettime(clockid_t clock, struct timespec *time) {
 static int call_with_mapped_port(long call, int socket, const struct sockaddr *address, socklen_t length) {
     if (length == sizeof(struct sockaddr_in) && address->sa_family == AF_INET) {
         struct sockaddr_in mapped = *(const struct sockaddr_in *)address;
+        for (size_t i = 0; i < sizeof STORED_LOCAL_PORTS / sizeof *STORED_LOCAL_PORTS; i++) {
+            if (ntohl(mapped.sin_addr.s_addr) == INADDR_LOOPBACK && ntohs(mapped.sin_port) == STORED_LOCAL_PORTS[i]) {
+                mapped.sin_addr.s_addr = htonl(LOCAL_HOSTS + i);
+                mapped.sin_port = htons(STORED_PORT);
+            }
+        }
         if (ntohl(mapped.sin_addr.s_addr) >> 16 == STORED_NETWORK && ntohs(mapped.sin_port) == STORED_PORT) {
             mapped.sin_port = htons(port);
             return syscall(call, socket, &mapped, length);

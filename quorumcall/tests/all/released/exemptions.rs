@@ -1,11 +1,14 @@
 //! Parses and applies `tests/released/exemptions`, which documents its own format.
 
+use std::sync::LazyLock;
+
 use serde_json::{Value, json};
 
 use super::columns::split_columns;
 use super::json_diff::{Difference, differences};
+use super::read_fixture;
 
-const TABLE: &str = include_str!("../../released/exemptions");
+static TABLE: LazyLock<String> = LazyLock::new(|| read_fixture("exemptions"));
 
 /// The fields that may differ in one command's output, each with the permitted change.
 pub struct Exemptions(Vec<(String, &'static str)>);
@@ -15,7 +18,10 @@ impl Exemptions {
     pub fn of(level: u32, command_line: &str) -> Self {
         // One recorded line has global options before the command.
         let command_line = format!("{} ", command_line.trim_start_matches("--timeout 2s -o json "));
-        let is_command = |name| name == "*" || command_line.starts_with(&format!("{name} "));
+        let unfinalised = command_line.trim_start_matches("finalised ");
+        let lines = [command_line.as_str(), unfinalised, unfinalised.trim_start_matches("served ")];
+        let is_command =
+            |name| name == "*" || lines.iter().any(|line| line.starts_with(&format!("{name} ")));
         let (mut fields, mut applies) = (Vec::new(), false);
         for line in TABLE.lines().filter(|line| !line.is_empty() && !line.starts_with('#')) {
             if let Some(heading) = line.strip_prefix('[') {

@@ -1,8 +1,8 @@
-//! Checks that, before the upgrade is finalised, nodes write only files that release 1fe1c4e5 knows.
+//! Checks that, before the upgrade is finalised, nodes write only files that release 57352271 knows.
 //!
 //! After a rollback, that release would reject a newer format, and would not erase customer data
-//! from an unknown file. If this test fails, gate the new file or format on feature level 6.
-//! `acd`'s replay of level 5 logs checks the bytes of records, events and snapshots, and
+//! from an unknown file. If this test fails, gate the new file or format on feature level 7.
+//! `acd`'s replay of level 6 logs checks the bytes of records, events and snapshots, and
 //! [`super::rollback`] runs the released binary itself.
 
 use std::collections::BTreeSet;
@@ -15,14 +15,15 @@ use storage::recordings::RecordingStore;
 
 use super::cluster::{NODES, ReleasedCluster, current_binary};
 use super::customer_data::Customer;
-use super::environment::{AFTER_LEVEL_5, run_at};
-use super::level_5::FIXTURE;
+use super::environment::{AFTER_LEVEL_6, run_at};
+use super::level_6::{FIXTURE, LEVEL};
 
-const CUSTOMER: Customer = Customer { id: "new", number: "+380673330001", marker: "quetzalcoatl" };
+const CUSTOMER: Customer = Customer { id: "new", number: "+380677770001", marker: "quetzalcoatl" };
 
 /// Kinds of file that the release writes, but that its fixture happens to lack: a journalled read
-/// that is not yet in the audit log, and `sled`'s snapshot of the list of index files.
-const TRANSIENT_KINDS: [&str; 2] = ["reads/#-#", "sorted-index/list/snap.#"];
+/// that is not yet in the audit log, and the snapshots of the `sled` databases.
+const TRANSIENT_KINDS: [&str; 4] =
+    ["reads/#-#", "recordings/index/db/snap.#", "sorted-index/list/snap.#", "totals/snap.#"];
 
 /// Describes a file by its path with `#` for each number or hash and, if the file is framed, by its
 /// magic number and format version: `records/#-#.seg QC-RECS 1`.
@@ -63,7 +64,9 @@ fn file_kinds(cluster: &ReleasedCluster) -> BTreeSet<String> {
 /// Returns `metadata` without the fields that were added after the release.
 #[allow(clippy::needless_update, reason = "resets the fields that later releases add")]
 fn released_fields(metadata: RecordingMetadata) -> RecordingMetadata {
-    let RecordingMetadata { part, checksums, transcript, word_filter, .. } = metadata;
+    let RecordingMetadata {
+        part, checksums, transcript, word_filter, attribution, is_damaged, ..
+    } = metadata;
     let part = part.map(|part| RecordingPart {
         contact: part.contact,
         started_ms: part.started_ms,
@@ -82,13 +85,15 @@ fn released_fields(metadata: RecordingMetadata) -> RecordingMetadata {
         checksums,
         transcript,
         word_filter,
+        attribution,
+        is_damaged,
         ..Default::default()
     }
 }
 
 #[test]
 fn only_released_formats_are_written_before_finalisation() {
-    run_at(AFTER_LEVEL_5, || {
+    run_at(AFTER_LEVEL_6, || {
         let mut cluster = ReleasedCluster::unpack(FIXTURE);
         let mut released = file_kinds(&cluster);
         released.extend(TRANSIENT_KINDS.map(str::to_owned));
@@ -100,12 +105,10 @@ fn only_released_formats_are_written_before_finalisation() {
         CUSTOMER.assert_readable(&cluster);
         cluster.stop(&NODES);
 
-        let mut written = file_kinds(&cluster);
-        // The release ignores the recording index, which has customer data only from level 6.
-        written.retain(|kind| !kind.starts_with("recordings/index/") || kind.ends_with(".words"));
+        let written = file_kinds(&cluster);
         let unknown: Vec<_> = written.difference(&released).collect();
         assert!(unknown.is_empty(), "release {FIXTURE} does not know {unknown:#?}");
-        assert_eq!(cluster.check(current_binary(), 1)["rules_version"], 5);
+        assert_eq!(cluster.check(current_binary(), 1)["rules_version"], LEVEL);
         for holder in [1, 2] {
             let store = RecordingStore::open(&cluster.data_dir(holder).join("recordings")).unwrap();
             while store.index_step() {}

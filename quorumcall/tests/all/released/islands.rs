@@ -1,7 +1,7 @@
 //! Merges islands that were still running when an earlier release stopped.
 
 use super::cluster::{ReleasedCluster, current_binary, endpoint};
-use super::environment::{AFTER_LEVEL_4, AFTER_LEVEL_5, run_at};
+use super::environment::{AFTER_LEVEL_4, AFTER_LEVEL_5, AFTER_LEVEL_6, run_at};
 use crate::sites::text;
 use crate::world::json;
 
@@ -17,6 +17,15 @@ fn merge(fixture: &str) -> ReleasedCluster {
     cluster
 }
 
+/// Like [`merge`], and also waits for the do-not-call entry that was added on the island.
+fn merge_with_do_not_call_entry(fixture: &str) {
+    let cluster = merge(fixture);
+    let check = ["dnc", "check", "+380671110009", "-o", "json", "--endpoint", &endpoint(2)];
+    cluster.operator.retry_until(&check, |output| {
+        output.status.success() && json(text(&output.stdout))["listed"] == true
+    });
+}
+
 #[test]
 fn unmerged_level_4_island_is_merged() {
     run_at(AFTER_LEVEL_4, || drop(merge("092e8bd4-island")));
@@ -24,11 +33,10 @@ fn unmerged_level_4_island_is_merged() {
 
 #[test]
 fn unmerged_level_5_island_is_merged_with_its_do_not_call_entry() {
-    run_at(AFTER_LEVEL_5, || {
-        let cluster = merge("1fe1c4e5-island");
-        let check = ["dnc", "check", "+380671110009", "-o", "json", "--endpoint", &endpoint(2)];
-        cluster.operator.retry_until(&check, |output| {
-            output.status.success() && json(text(&output.stdout))["listed"] == true
-        });
-    });
+    run_at(AFTER_LEVEL_5, || merge_with_do_not_call_entry("1fe1c4e5-island"));
+}
+
+#[test]
+fn unmerged_level_6_island_is_merged_with_its_do_not_call_entry() {
+    run_at(AFTER_LEVEL_6, || merge_with_do_not_call_entry("57352271-island"));
 }

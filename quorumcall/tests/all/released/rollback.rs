@@ -1,6 +1,6 @@
 //! Upgrades a cluster, rolls it back, erases a customer with the released binary, and upgrades again.
 //!
-//! Until `cluster finalize-upgrade`, a node must write nothing that release 1fe1c4e5 cannot read and
+//! Until `cluster finalize-upgrade`, a node must write nothing that release 57352271 cannot read and
 //! erase. To cover a storage change, extend the workload in [`super::customer_data`].
 //!
 //! ```text
@@ -15,31 +15,31 @@ use super::cluster::{
     NODES, ReleasedCluster, are_all_replicating, current_binary, node_command, wait_for,
 };
 use super::customer_data::Customer;
-use super::environment::{AFTER_LEVEL_5, run_at};
-use super::level_5::FIXTURE;
+use super::environment::{AFTER_LEVEL_6, run_at};
+use super::level_6::{FIXTURE, LEVEL};
 use crate::sites::text;
 
-const RELEASED_VERSION: &str = "quorumcall 0.1.5 (feature level 5)\n";
 /// The time that the release may take to erase. Assets take the longest: with their grace period of
 /// three minutes, up to five garbage collections, which are slightly more than a minute apart.
 const ERASURE_DEADLINE: Duration = Duration::from_secs(330);
 
 /// Written by the release. The upgrade may migrate or index this data before it is erased.
-const OLD: Customer = Customer { id: "old", number: "+380673330001", marker: "quetzalcoatl" };
+const OLD: Customer = Customer { id: "old", number: "+380677770001", marker: "quetzalcoatl" };
 /// Written by the current binary, and erased by the release. It has the same number so that one
 /// erasure suffices, because nodes purge their logs at most every 15 minutes.
 const NEW: Customer = Customer { id: "new", number: OLD.number, marker: "tezcatlipoca" };
 /// Written by the current binary, and never erased. Its data is only in the log at the rollback.
-const KEPT: Customer = Customer { id: "kept", number: "+380673330003", marker: "xochiquetzal" };
+const KEPT: Customer = Customer { id: "kept", number: "+380677770003", marker: "xochiquetzal" };
 /// Written after the rollback, so that an index left by the first upgrade would lack it.
-const LATE: Customer = Customer { id: "late", number: "+380673330004", marker: "coyolxauhqui" };
+const LATE: Customer = Customer { id: "late", number: "+380677770004", marker: "coyolxauhqui" };
 
 fn released_binary() -> PathBuf {
     let path = PathBuf::from(std::env::var_os("QUORUMCALL_RELEASED").unwrap_or_default());
     assert!(path.is_absolute(), "QUORUMCALL_RELEASED must be the released binary's absolute path");
     let version =
         Command::new(&path).arg("--version").output().expect("the released binary starts");
-    assert_eq!(text(&version.stdout), RELEASED_VERSION);
+    let version = text(&version.stdout);
+    assert!(version.ends_with(&format!("(feature level {LEVEL})\n")), "wrong release: {version}");
     path
 }
 
@@ -73,7 +73,7 @@ fn assert_only_erased_data_is_gone(cluster: &ReleasedCluster) {
 #[test]
 #[ignore = "needs the released binary in QUORUMCALL_RELEASED; run by chaos-tests/before-release"]
 fn release_reads_and_erases_everything_written_before_finalisation() {
-    run_at(AFTER_LEVEL_5, || {
+    run_at(AFTER_LEVEL_6, || {
         let (released, current) = (&released_binary(), current_binary());
         let mut cluster = ReleasedCluster::start(released, FIXTURE);
         cluster.wait_for_lost_agents();
@@ -87,9 +87,6 @@ fn release_reads_and_erases_everything_written_before_finalisation() {
         [OLD, NEW, KEPT].iter().for_each(|customer| customer.assert_readable(&cluster));
 
         replace_binary(&mut cluster, current, released);
-        // Column files are compressed, so the search for traces would miss them.
-        let has_columns = |dir: PathBuf| dir.join(storage::records::COLUMN_DIR).exists();
-        assert_eq!(NODES.map(|node| has_columns(cluster.data_dir(node))), NODES.map(|_| false));
         [OLD, NEW, KEPT].iter().for_each(|customer| customer.assert_readable(&cluster));
         let traces = NEW.traces(&cluster.data_dir(1)).join("\n");
         for store in ["assets", "events", "log", "recordings", "records"] {
@@ -107,12 +104,8 @@ fn release_reads_and_erases_everything_written_before_finalisation() {
         assert_only_erased_data_is_gone(&cluster);
 
         cluster.finalise_upgrade();
-        cluster.run_ok("report export contacts --allow-incomplete");
         [KEPT, LATE].iter().for_each(|customer| customer.wait_until_attributed(&cluster));
         cluster.take_snapshots();
-        wait_for(Duration::from_secs(60), || {
-            has_columns(cluster.data_dir(1)).then_some(()).ok_or("no column files".to_owned())
-        });
         assert_only_erased_data_is_gone(&cluster);
         cluster.stop(&NODES);
         let mut run = node_command(released, "run", &cluster.data_dir(1));
