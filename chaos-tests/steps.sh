@@ -55,9 +55,11 @@ is_needed() {
     return 1
 }
 
+# Exits unless QUORUMCALL_RELEASED supports exactly the feature level before the source's.
 require_released_binary() {
-    [[ $("${QUORUMCALL_RELEASED:-}" --version 2>/dev/null) == quorumcall* ]] ||
-        die "QUORUMCALL_RELEASED must be the path of the previous release's quorumcall"
+    local level=$(($(sed -n 's/^pub const LATEST: u32 = \(.*\);$/\1/p' acd/src/values/level.rs) - 1))
+    [[ $("${QUORUMCALL_RELEASED:-}" --version 2>/dev/null) == quorumcall*"(feature level $level)" ]] ||
+        die "QUORUMCALL_RELEASED must be the path of the previous release's quorumcall, with feature level $level"
 }
 
 install_system_tools() {

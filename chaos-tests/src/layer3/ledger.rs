@@ -17,8 +17,6 @@ pub struct Ledger {
     #[serde(default)]
     pub matrices: BTreeMap<u64, Value>,
     pub restore: Option<Restore>,
-    /// When the upgrade from the previous release was finalised, or 0 without one.
-    pub finalised_ms: u64,
     /// Each call that an agent's phone answered: the time and the `From` header.
     pub pickups: Vec<(u64, String)>,
 }

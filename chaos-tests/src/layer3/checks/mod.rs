@@ -68,7 +68,7 @@ pub fn check(ledger: &Ledger, reports: &Reports) -> Vec<Violation> {
             checker.check_listings(id, customer);
         }
     }
-    for fault in ledger.faults.iter().filter(|it| it.started_ms >= ledger.finalised_ms) {
+    for fault in &ledger.faults {
         checker.check_positions(fault);
         checker.check_recovery(fault);
         checker.check_island(fault);
@@ -103,7 +103,7 @@ fn is_witnessed(ledger: &Ledger, call: &Call) -> bool {
     });
     // A caller who hangs up in a menu is no contact.
     let has_left_menu = call.queued_ms.is_none() && call.ending == Ending::Abandoned;
-    let is_certain = !is_hidden && !has_left_menu && call.started_ms >= ledger.finalised_ms;
+    let is_certain = !is_hidden && !has_left_menu;
     (is_certain || call.answered_ms.is_some())
         && !ledger.is_rolled_back(call.started_ms, call.ended_ms + TOLERANCE_MS)
 }

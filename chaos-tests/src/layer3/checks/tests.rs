@@ -167,7 +167,7 @@ fn cut_caller_must_be_counted_listed_and_called_back() {
 }
 
 #[test]
-fn turned_away_caller_counts_after_finalisation() {
+fn rejected_caller_counts_even_in_unknown_interval() {
     let mut run = Run::correct();
     run.ledger.customer("other").calls.push(call(
         Kyiv,
@@ -181,8 +181,6 @@ fn turned_away_caller_counts_after_finalisation() {
         json!({ "from_ms": 0, "to_ms": 50_000 }),
     );
     run.expect(&[Accounted, Counts]);
-    run.ledger.finalised_ms = 30_000;
-    run.expect(&[]);
 }
 
 #[test]

@@ -76,10 +76,8 @@ impl Workload<'_, '_> {
             lost_ms,
             released_ms: now_ms(),
         });
-        // Release 0.1.5 holds nothing, which the checker reports.
-        if centre.try_run("snapshot held").is_ok() {
-            centre.change("snapshot resume");
-        }
+        centre.run("snapshot held");
+        centre.change("snapshot resume");
         centre.change("campaign resume offers");
     }
 
@@ -104,7 +102,6 @@ impl Workload<'_, '_> {
         }
         if was_released {
             centre.change("cluster finalize-upgrade");
-            self.ledger().finalised_ms = now_ms();
         }
     }
 
