@@ -74,8 +74,8 @@ impl ChangeFlow<'_> {
         change: PlannedCommand,
     ) -> Result<CommandOutput, Failure> {
         let PlannedCommand { failed_precondition, confirmation, needs_reason, command } = change;
-        // A node that is one release older cannot preview the newest commands.
-        let may_be_unknown = self.consent.dry_run && command.since() == acd::level::LATEST;
+        // A node of an earlier release cannot preview newer commands. All supported ones know level 5.
+        let may_be_unknown = self.consent.dry_run && command.since() > 5;
         let failed_precondition = failed_precondition.or_else(|| {
             may_be_unknown.then(|| missing_feature_level(connection, command.since())).flatten()
         });
