@@ -27,7 +27,7 @@ export type Account = {
   sso: SsoBinding | null
 }
 
-/** A request to deactivate or reactivate an account. */
+/** A request to deactivate, reactivate or unbind an account. */
 export type AccountChange = {
   /** The reason for a change, which the audit log records: 1 to 200 bytes. */
   reason: string
@@ -46,8 +46,16 @@ export type AddedRows = {
   file: FileAccount
   /** The first 10,000 unusable rows. */
   problems: UnusableRow[]
+  /** How many numbers of a call list refuse calls. An import stops their rows in all campaigns. */
+  refused: number
   /** The number of usable rows. */
   rows: number
+  /** The rows of a call list that are called only while the hours hold in several time zones. */
+  rows_in_several_zones: number
+  /** The rows of all campaigns that the file's refusals have stopped. */
+  stopped: number
+  /** The number of a call list's rows with struck-through text. */
+  struck_rows: number
   /** The number of rows that are left out. */
   unusable: number
 }
@@ -453,7 +461,7 @@ export type CampaignSettings = {
   machine_error_permille: number | null
   /** How calls start. */
   mode: "preview" | "progressive" | "predictive"
-  /** The key with which the customer of an abandoned call opts out of marketing calls. */
+  /** The key with which the customer of an abandoned call opts out of marketing calls, or `off`. If null, 9. */
   opt_out_key: string | null
   /** The queue whose agents make the calls. It needs the voice channel. */
   queue: string
@@ -499,7 +507,7 @@ export type CampaignSettingsPatch = {
   machine_error_permille?: number | null
   /** How calls start. */
   mode?: "preview" | "progressive" | "predictive"
-  /** The key with which the customer of an abandoned call opts out of marketing calls. */
+  /** The key with which the customer of an abandoned call opts out of marketing calls, or `off`. If null, 9. */
   opt_out_key?: string | null
   /** The queue whose agents make the calls. It needs the voice channel. */
   queue?: string
@@ -1419,6 +1427,18 @@ export type ConversationAction = {
   contact: string
 }
 
+/** The figures of one closed chat, e-mail or messenger conversation. */
+export type ConversationFigures = {
+  /** Time from arrival to an agent's first reply. Null if no agent replied. */
+  first_response_ms: number | null
+  /** The inbox that received the conversation. */
+  inbox: string
+  /** Number of messages. */
+  messages: number
+  /** Time from arrival to the end, without wrap-up. Null unless an agent replied and the contact was handled. */
+  resolution_ms: number | null
+}
+
 /** Contact counters and derived ratios. */
 export type Counters = {
   /** (Abandoned − short abandons) / offered. */
@@ -1508,6 +1528,211 @@ export type CsatResult = {
   sum: number
   /** Sum of the scores' squares, for combining rows. */
   sum_of_squares: number
+}
+
+/** All data held on a customer. */
+export type CustomerExport = {
+  /** The transcript of each recorded part. */
+  call_transcripts: ({
+    /** Agent who handled the call. */
+    agent: string | null
+    /** Number of audio channels. */
+    channels: number
+    /** ID of the contact. */
+    contact: string
+    /** Length of the audio. */
+    duration_ms: number
+    /** The contact's queue at the time. */
+    queue: string
+    /** The utterances, in order. */
+    segments: {
+      /** Offset of the end within the part. */
+      end_ms: number
+      /** `customer`, `agent`, or `mixed` in a mono recording. */
+      speaker: string
+      /** Offset of the start within the part. */
+      start_ms: number
+      /** The recognised words. */
+      text: string
+    }[]
+    /** Start time, in ms since the Unix epoch. */
+    started_ms: number
+    /** Progress of the transcription: `none`, `pending`, `failed` or `ready`. */
+    transcript: string
+  })[]
+  /** The customer's rows in campaigns' lists. */
+  campaign_rows: ({
+    /** Number of times that the row was dialled. */
+    attempts: number
+    /** ID of the campaign. */
+    campaign: string
+    /** Line in the imported file. */
+    line: number
+    /** Number to dial. */
+    number: string
+    /** Latest result, such as `pending` or `no-answer`. */
+    result: string
+    /** The row's own time zone. */
+    time_zone: string | null
+    /** The other values, by column. */
+    values: {[key: string]: string}
+  })[]
+  /** Closed contacts and consultations, oldest first. */
+  contacts: ExportedContact[]
+  /** The reasons why data may be missing. */
+  gaps: ("records" | "scope" | "transcripts" | "campaign-rows" | "review-comments")[]
+  /** Whether `gaps` has any entry. */
+  incomplete: boolean
+  /** The customer's other IDs, whose data is included. */
+  linked_customers?: string[]
+  /** Live contacts. */
+  live: ExportedLiveContact[]
+  /** The messages of all these contacts. */
+  messages: ({
+    /** The author's ID, if the author is an agent. */
+    agent: string | null
+    /** Time when the message reached its mailbox or messenger, if known, or else `at_ms`. */
+    arrived_at_ms: number
+    /** Time when the cluster recorded the message, in ms since the Unix epoch. */
+    at_ms: number
+    /** Attached files, without their content. */
+    attachments: {
+      /** Size in bytes. */
+      bytes: number
+      /** File name. */
+      name: string
+    }[]
+    /** `customer`, `agent` or `system`. */
+    author: string
+    /** Addresses in an e-mail's `Cc` header. */
+    cc: string[]
+    /** ID of the contact. */
+    contact: string
+    /** `pending`, `sent` or `failed`. Null if the message needs no delivery, and in searches. */
+    delivery: string | null
+    /** Reason why the delivery failed. */
+    failure: string | null
+    /** Address in an e-mail's `From` header. */
+    from: string | null
+    /** ID of the inbox. */
+    inbox: string
+    /** Whether the message is an internal note, which was not sent. */
+    note: boolean
+    /** Whether this is the notice that the conversation may have been answered before a restore. */
+    possibly_answered: boolean
+    /** Whether a supervisor has passed the set-aside message to the agents. */
+    released: boolean
+    /** Address to which replies go. */
+    reply_to: string | null
+    /** Display name of the sender. */
+    sender_name: string | null
+    /** Position in the conversation, from 1. */
+    seq: number
+    /** Reason why the message was not routed to an agent. */
+    set_aside: string | null
+    /** Subject of an e-mail. */
+    subject: string | null
+    /** Plain text. */
+    text: string
+    /** Addresses in an e-mail's `To` header. */
+    to: string[]
+    /** Whether the original's text is longer. */
+    truncated: boolean
+    /** The contact of the undelivered reply that this notice reports. */
+    undelivered_contact: string | null
+  })[]
+  /** Calibrations whose comments are still hidden from the caller. */
+  omitted_reviews: number[]
+  /** Calls whose recordings are hidden from the caller, or are not in the recording store. */
+  omitted_transcripts: string[]
+  /** The comments of the contacts' quality reviews. */
+  review_comments: ({
+    /** Time of writing, in ms since the Unix epoch. */
+    at_ms: number
+    /** User who wrote the comment. */
+    author: string
+    /** ID of the reviewed contact. */
+    contact: string
+    /** Score card item that the comment concerns. */
+    item: string | null
+    /** Position within that part. */
+    offset_ms: number | null
+    /** Start time of the recording part that the comment concerns. */
+    part: number | null
+    /** ID of the review. */
+    review: number
+    /** The comment. */
+    text: string
+  })[]
+  /** Contacts whose sender only claimed the customer's address, and may be a stranger. */
+  unverified: {
+    /** Closed contacts and consultations, oldest first. */
+    contacts: ExportedContact[]
+    /** Live contacts. */
+    live: ExportedLiveContact[]
+    /** The messages of all these contacts. */
+    messages: ({
+      /** The author's ID, if the author is an agent. */
+      agent: string | null
+      /** Time when the message reached its mailbox or messenger, if known, or else `at_ms`. */
+      arrived_at_ms: number
+      /** Time when the cluster recorded the message, in ms since the Unix epoch. */
+      at_ms: number
+      /** Attached files, without their content. */
+      attachments: {
+        /** Size in bytes. */
+        bytes: number
+        /** File name. */
+        name: string
+      }[]
+      /** `customer`, `agent` or `system`. */
+      author: string
+      /** Addresses in an e-mail's `Cc` header. */
+      cc: string[]
+      /** ID of the contact. */
+      contact: string
+      /** `pending`, `sent` or `failed`. Null if the message needs no delivery, and in searches. */
+      delivery: string | null
+      /** Reason why the delivery failed. */
+      failure: string | null
+      /** Address in an e-mail's `From` header. */
+      from: string | null
+      /** ID of the inbox. */
+      inbox: string
+      /** Whether the message is an internal note, which was not sent. */
+      note: boolean
+      /** Whether this is the notice that the conversation may have been answered before a restore. */
+      possibly_answered: boolean
+      /** Whether a supervisor has passed the set-aside message to the agents. */
+      released: boolean
+      /** Address to which replies go. */
+      reply_to: string | null
+      /** Display name of the sender. */
+      sender_name: string | null
+      /** Position in the conversation, from 1. */
+      seq: number
+      /** Reason why the message was not routed to an agent. */
+      set_aside: string | null
+      /** Subject of an e-mail. */
+      subject: string | null
+      /** Plain text. */
+      text: string
+      /** Addresses in an e-mail's `To` header. */
+      to: string[]
+      /** Whether the original's text is longer. */
+      truncated: boolean
+      /** The contact of the undelivered reply that this notice reports. */
+      undelivered_contact: string | null
+    })[]
+  }
+}
+
+/** A customer whose data is exported. */
+export type CustomerExportQuery = {
+  /** Whether to return an export with `gaps`, instead of the error `export-incomplete`. */
+  allow_incomplete?: boolean
+  /** Phone number with its country code, or the customer ID that the ingress assigned. */
+  customer: string
 }
 
 /** An agent on the dashboard. */
@@ -1801,6 +2026,8 @@ export type ErasureList = {
 export type ErasurePlan = {
   /** Number of closed contacts. */
   contacts: number
+  /** Number of live chats, e-mails and messenger conversations, which the erasure ends at once. */
+  conversations: number
   /** Whether there may be further records. The erasure removes those too. */
   incomplete: boolean
   /** An RFC 3339 timestamp. */
@@ -1825,6 +2052,204 @@ export type ErasureQuery = {
 
 /** An event of a stream or a webhook. Later releases may add types and fields. */
 export type Event = ContactEnqueuedEvent | ContactQueuedEvent | ContactOfferedEvent | ContactOfferEndedEvent | ContactAcceptedEvent | ContactConnectedEvent | ContactHeldEvent | ContactRetrievedEvent | ContactTransferredEvent | ContactOverflowedEvent | ContactPriorityChangedEvent | ContactAttributesChangedEvent | ContactAnnotatedEvent | ContactBecameCallbackEvent | ContactWrapUpStartedEvent | ContactDispositionSetEvent | ContactRecordingSetEvent | ContactCsatReceivedEvent | ContactNpsReceivedEvent | ContactClosedEvent | ContactReviewScoredEvent | ContactReviewDisputedEvent | ContactReviewResolvedEvent | AgentLoggedInEvent | AgentReadyEvent | AgentNotReadyEvent | AgentUnreachableEvent | AgentOfflineEvent | AgentLoggedOutEvent | StreamCheckpointEvent | StreamEventsMissedEvent | WebhookTestEvent | WebhookEventsMissedEvent
+
+/** A closed contact of the customer. */
+export type ExportedContact = {
+  /** Last agent who handled the contact. */
+  agent: string | null
+  /** Site where the agent was working. */
+  agent_site: string | null
+  /** Information added after the contact closed. */
+  amendments: ({
+    /** The customer's rating, from 0 to 100. */
+    csat: number | null
+    /** Disposition code assigned by an agent after a transfer or after wrap-up ended. */
+    disposition: string | null
+    /** Notes added later by an agent. */
+    notes: string | null
+    /** The customer's answer to the Net Promoter Score (NPS) question, from 0 to 10. */
+    nps?: number | null
+    /** External number to which an agent transferred the customer. */
+    passed_out: string | null
+    /** Location of the recording, as reported later by the ingress. */
+    recording: string | null
+    /** Whether the customer's issue was resolved. */
+    resolved: boolean | null
+  })[]
+  /** Time when the contact was last answered, in ms since the Unix epoch. */
+  answered_ms: number | null
+  /** Arrival time, in ms since the Unix epoch. */
+  arrived_ms: number
+  /** All attributes, in order. */
+  attributes: {
+    /** Name, which may repeat. */
+    name: string
+    /** Value. */
+    value: string
+  }[]
+  /** Channel at the time the contact was closed. */
+  channel: "voice" | "chat" | "email" | "message" | "callback" | "outgoing"
+  /** Time when the contact was closed, in ms since the Unix epoch. */
+  closed_ms: number
+  /** For a consultation: the contact that it was about. */
+  consult_of: string | null
+  /** ID of the contact. */
+  contact: string
+  /** Message count and response times. Omitted if the contact has no messages. */
+  conversation?: ConversationFigures | null
+  /** The customer's ID, or else number. */
+  customer: string | null
+  /** Disposition code assigned by an agent. */
+  disposition: string | null
+  /** Time of entry into the last queue, in ms since the Unix epoch. */
+  entered_queue_ms: number
+  /** Number of unsuccessful offers. */
+  failed_offers: number
+  /** Hold time. */
+  hold_ms: number
+  /** Ingress that enqueued the contact. */
+  ingress: string
+  /** Agents' notes. Notes written after the contact was closed are in `amendments`. */
+  notes: string | null
+  /** Number at which the customer can be called back. */
+  number: string | null
+  /** Final outcome. */
+  outcome: "handled" | "abandoned" | "waited-too-long" | "turned-away-closed" | "turned-away-full" | "flushed" | "lost-ingress" | "orphaned" | "removed" | "consult-over" | "cut" | "unreached" | "withdrawn" | "no-answer" | "busy" | "wrong-number" | "passed-out" | "redialled" | "discarded"
+  /** Priority, from 0 to 9; higher priorities are answered first. */
+  priority: number
+  /** The contact's last queue. */
+  queue: string
+  /** Location of the recording. */
+  recording: string | null
+  /** Whether the customer's issue was resolved. */
+  resolved: boolean | null
+  /** Answers to the agent script. Omitted if no script was started. */
+  script?: ScriptResult | null
+  /** Cluster-wide sequence number. */
+  seq: number
+  /** Site that carried the contact's media. */
+  site: string
+  /** Talk time, excluding hold. */
+  talk_ms: number
+  /** Token of the last offer. */
+  token: number | null
+  /** Number of transfers by agents. */
+  transfers: number
+  /** The contact's history. */
+  way: ({
+    /** Time since the contact arrived, in ms. */
+    after_ms: number
+    /** Agent who received the offer, or who finished wrap-up after a transfer. */
+    agent: string | null
+    /** Reason for the move to another queue, or for the unsuccessful offer. */
+    cause: string | null
+    /** Contact id of the consultation. */
+    consult: string | null
+    /** Id of the other contact, for `redial-of` and `redialled`. */
+    contact?: string | null
+    /** Number of omitted events, for `left-out` (and `shortened` in older records). */
+    count: number | null
+    /** Hold time within the omitted events, for `shortened`. */
+    hold_ms: number | null
+    /** Audio quality of the agent's softphone, for `call-quality`. */
+    quality?: CallQuality | null
+    /** Queue that the contact entered. */
+    queue: string | null
+    /** Site where the agent was working. */
+    site: string | null
+    /** Event type: enqueued, overflowed, transferred, offered, offer-ended, connected, held, retrieved, consulted, conferred, became-callback, hung-up, ended, wrap-up, wrapped-up, … */
+    what: string
+  })[]
+  /** Total wrap-up time of all agents. */
+  wrap_up_ms: number
+}
+
+/** A live contact of the customer. */
+export type ExportedLiveContact = {
+  /** Number of contacts ahead in the queue. */
+  ahead: number | null
+  /** Arrival time, in ms since the Unix epoch. */
+  arrived_ms: number
+  /** All attributes, in order. */
+  attributes: {
+    /** Name, which may repeat. */
+    name: string
+    /** Value. */
+    value: string
+  }[]
+  /** Current channel. */
+  channel: "voice" | "chat" | "email" | "message" | "callback" | "outgoing"
+  /** Arrival time that determines the queue position. */
+  effective_ms: number
+  /** Time of entry into the queue, in ms since the Unix epoch. */
+  entered_queue_ms: number
+  /** Number of unsuccessful offers. */
+  failed_offers: number
+  /** ID of the contact. */
+  id: string
+  /** Ingress that enqueued the contact. */
+  ingress: string
+  /** Whether the agent is muted. */
+  muted: boolean
+  /** Agents' notes so far. */
+  notes: string | null
+  /** Whether the agent or ingress was lost during the conversation. */
+  orphaned: boolean
+  /** Priority, from 0 to 9. */
+  priority: number
+  /** The contact's current queue. */
+  queue: string
+  /** Answers to the agent script so far. Omitted if no script was started. */
+  script?: ScriptResult | null
+  /** Cluster-wide sequence number. */
+  seq: number
+  /** Site that carries the contact's media. */
+  site: string
+  /** Current stage, such as `queued` or `connected`. */
+  stage: string
+  /** Routing step reached, from 0. */
+  step: number
+  /** Number of transfers by agents. */
+  transfers: number
+  /** Time waited in the queue. Null if the contact has been answered or is not due yet. */
+  waited_ms: number | null
+  /** The history so far. */
+  way: ({
+    /** Time since the contact arrived, in ms. */
+    after_ms: number
+    /** Agent who received the offer, or who finished wrap-up after a transfer. */
+    agent: string | null
+    /** Reason for the move to another queue, or for the unsuccessful offer. */
+    cause: string | null
+    /** Contact id of the consultation. */
+    consult: string | null
+    /** Id of the other contact, for `redial-of` and `redialled`. */
+    contact?: string | null
+    /** Number of omitted events, for `left-out` (and `shortened` in older records). */
+    count: number | null
+    /** Hold time within the omitted events, for `shortened`. */
+    hold_ms: number | null
+    /** Audio quality of the agent's softphone, for `call-quality`. */
+    quality?: CallQuality | null
+    /** Queue that the contact entered. */
+    queue: string | null
+    /** Site where the agent was working. */
+    site: string | null
+    /** Event type: enqueued, overflowed, transferred, offered, offer-ended, connected, held, retrieved, consulted, conferred, became-callback, hung-up, ended, wrap-up, wrapped-up, … */
+    what: string
+  })[]
+  /** Current offer or assignment. */
+  with: {
+    /** ID of the agent. */
+    agent: string
+    /** Time of the offer, in ms since the Unix epoch. */
+    offered_ms: number
+    /** Site where the agent was working. */
+    site: string
+    /** Token of the offer. */
+    token: number
+  } | null
+}
 
 /** An external service, as observed by one gateway. */
 export type ExternalService = {
@@ -2221,8 +2646,14 @@ export type ListReport = {
   file: FileAccount
   /** The first 10,000 unusable rows. */
   problems: UnusableRow[]
+  /** How many numbers of a call list refuse calls. An import stops their rows in all campaigns. */
+  refused: number
   /** The number of usable rows. */
   rows: number
+  /** The rows of a call list that are called only while the hours hold in several time zones. */
+  rows_in_several_zones: number
+  /** The number of a call list's rows with struck-through text. */
+  struck_rows: number
   /** The number of rows that are left out. */
   unusable: number
 }
@@ -3431,6 +3862,7 @@ export type SkippedRows = {
 
 /** A user at the OpenID provider, to whom an account is bound. */
 export type SsoBinding = {
+  /** An RFC 3339 timestamp. */
   bound_at: string | null
   issuer: string
   /** The provider's permanent id for the user: the `sub` claim. */
@@ -3625,8 +4057,16 @@ export type UploadedList = {
   list: string[]
   /** The first 10,000 unusable rows. */
   problems: UnusableRow[]
+  /** How many numbers of a call list refuse calls. An import stops their rows in all campaigns. */
+  refused: number
   /** The number of usable rows. */
   rows: number
+  /** The rows of a call list that are called only while the hours hold in several time zones. */
+  rows_in_several_zones: number
+  /** The rows of all campaigns that the file's refusals have stopped. */
+  stopped: number
+  /** The number of a call list's rows with struck-through text. */
+  struck_rows: number
   /** The number of rows that are left out. */
   unusable: number
 }
