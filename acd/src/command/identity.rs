@@ -74,7 +74,8 @@ pub enum IdentityCommand {
         /// The SSH or API key to revoke.
         key: PublicKey,
     },
-    /// Creates a single-use invitation to choose a password.
+    /// Creates a single-use invitation to choose a password or bind an SSO identity. From feature
+    /// level 7, it replaces the user's earlier invitations.
     Invite {
         /// The user who is invited to set a password.
         principal: PrincipalId,
@@ -87,6 +88,12 @@ pub enum IdentityCommand {
     /// Removes a user's password and invitations.
     DeletePassword {
         /// The user whose password is removed.
+        principal: PrincipalId,
+    },
+    /// Removes an account's [binding](crate::features::sign_in::binding) to an SSO identity, and
+    /// ends its SSO sessions.
+    UnbindSso {
+        /// The account whose binding is removed.
         principal: PrincipalId,
     },
     /// Stores an IdP assertion, the OpenID provider's confirmation that a user's account is still

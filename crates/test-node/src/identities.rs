@@ -121,6 +121,7 @@ impl Identities for TestService {
                 scope: centre
                     .limit_of(name, acd::config::GroupRoles::grantable())
                     .map(|scope| acd::codec::scope_to_stored(&scope)),
+                sso_binding: centre.sso_binding(name).map(Into::into),
                 reactivated: subject.is_some_and(|subject| subject.reactivated),
                 unlisted_since_ms: subject
                     .and_then(|subject| subject.good_since())

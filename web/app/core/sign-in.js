@@ -9,7 +9,10 @@ import {takeFromFragment} from './session.js'
 export const PASSWORD_LENGTH_MIN = 12
 const INPUT_LENGTH_MAX = 256
 /** The reasons that the gateway gives for a failed single sign-on. */
-const SSO_ERRORS = ['no', 'nobody', 'later']
+const SSO_ERRORS = ['no', 'nobody', 'later', 'unbound', 'taken', 'expired']
+/** The failures that the owner of an account can fix by binding it with the password. */
+const BINDABLE_ERRORS = ['nobody', 'unbound', 'taken', 'expired']
+const BIND_PATH = '/seat/oidc/bind'
 /** The paths to which the gateway returns after single sign-on. */
 const RETURN_PATHS = ['/', '/floor', '/wall']
 
@@ -40,12 +43,14 @@ export function describeFailure(error, rejected) {
   if (!(error instanceof Refusal)) return t('error-unreachable')
   if (error.status === 401) return rejected
   if (error.status === 400) return t('sign-in-weak-password')
+  if (error.status === 409) return t('sign-in-bind-needs-upgrade')
   if (error.status === 429) return t('sign-in-rate-limited', {seconds: error.after})
   return t('error-other', {detail: error.message})
 }
 
 /**
- * Builds a form that posts a password, and retries while the gateway is overloaded.
+ * Builds a form that posts a password, and retries while the gateway is overloaded. A button from
+ * `bindButton` posts the form to the provider's sign-in instead.
  * @param {object} options
  * @param {string} options.path
  * @param {Node[]} options.fields
@@ -60,7 +65,11 @@ function passwordForm({path, fields, submitLabel, rejected, initialError, onSucc
   const form = h('form', {novalidate: true}, fields, message, submit)
   form.onsubmit = async event => {
     event.preventDefault()
-    if (submit.ariaBusy === 'true' || !validate(form)) return
+    const binds = event.submitter?.dataset.binds !== undefined
+    const body = Object.fromEntries(new FormData(form))
+    // An invitation binds its account without a password.
+    const proof = binds && body.invitation ? {invitation: body.invitation} : undefined
+    if (submit.ariaBusy === 'true' || !(proof || validate(form))) return
     submit.ariaBusy = 'true'
     setText(message, '')
     const attempt = new AbortController()
@@ -68,7 +77,11 @@ function passwordForm({path, fields, submitLabel, rejected, initialError, onSucc
     form.oninput = window.onpagehide = () => attempt.abort()
     try {
       const onOverload = () => setText(message, t('sign-in-overloaded'))
-      onSuccess(await insist(path, Object.fromEntries(new FormData(form)), attempt.signal, onOverload))
+      const response = await insist(binds ? BIND_PATH : path, proof ?? body, attempt.signal, onOverload)
+      if (!binds) return onSuccess(response)
+      // The user may come back from the provider through the back-forward cache.
+      submit.ariaBusy = 'false'
+      location.assign(response.then)
     } catch (error) {
       setText(message, attempt.signal.aborted ? '' : describeFailure(error, rejected))
       submit.ariaBusy = 'false'
@@ -76,6 +89,16 @@ function passwordForm({path, fields, submitLabel, rejected, initialError, onSucc
   }
   return form
 }
+
+/** @param {string} label */
+const bindButton = label => button(label, {icon: 'shield', type: 'submit', 'data-binds': ''})
+
+/** Resolves to the provider's name. Without a response, passwords remain the only method. @returns {Promise<string | undefined>} */
+const providerName = () =>
+  ask('GET', '/seat/ways').then(
+    ({provider}) => provider,
+    () => undefined,
+  )
 
 function startSingleSignOn() {
   const {pathname, search, hash} = location
@@ -112,13 +135,14 @@ export async function showSignIn(ssoError) {
     onSuccess: () => location.reload(),
   })
   showCard(form, t('sign-in-title'))
-  // Without a response, passwords remain the only method.
-  const {provider} = await ask('GET', '/seat/ways').catch(() => ({}))
-  if (provider) form.append(button(t('sign-in-provider', {provider}), {icon: 'shield', onclick: startSingleSignOn}))
+  const provider = await providerName()
+  if (!provider) return
+  if (BINDABLE_ERRORS.includes(ssoError)) form.append(bindButton(t('sign-in-bind', {provider})))
+  form.append(button(t('sign-in-provider', {provider}), {icon: 'shield', onclick: startSingleSignOn}))
 }
 
-/** Lets an invited user choose a password, then shows their user name. @param {string} invitation */
-export function showInvitation(invitation) {
+/** Lets an invited user choose a password or single sign-on. @param {string} invitation */
+export async function showInvitation(invitation) {
   const form = passwordForm({
     path: '/seat/welcome',
     fields: [
@@ -147,6 +171,8 @@ export function showInvitation(invitation) {
   const restoreLink = () => history.replaceState(null, '', `#${new URLSearchParams({welcome: invitation})}`)
   showCard(form, t('invitation-title'), restoreLink)
   takeFromFragment('welcome')
+  const provider = await providerName()
+  if (provider) form.append(bindButton(t('invitation-provider', {provider})))
 }
 
 export function showUnsupportedBrowser() {

@@ -46,6 +46,8 @@ impl Centre {
         });
         let mut passwords: Vec<_> = passwords.collect();
         passwords.sort_by(|one, other| one.principal.cmp(&other.principal));
+        let mut sso_bindings: Vec<v1::SsoBinding> = self.sso_bindings().map(Into::into).collect();
+        sso_bindings.sort_by(|one, other| one.principal.cmp(&other.principal));
         Safeguards {
             credentials_at_ms: match self.supports_level(SAFE_RESTORES) {
                 true => self.features.restores.state.credentials_changed_ms,
@@ -55,6 +57,8 @@ impl Centre {
             grants: Some(self.grants()),
             keys: self.ssh_keys().iter().map(|key| key.to_stored()).collect(),
             passwords,
+            phone_pins: self.phone_pin_safeguards(),
+            sso_bindings,
             do_not_call: self.do_not_call().map(|state| state.to_stored()),
             recent: self.recent_do_not_call().values().map(Into::into).collect(),
             ..Safeguards::default()
@@ -62,7 +66,7 @@ impl Centre {
     }
 
     /// While restoring a backup, repeats the later revocations in `safeguards`. Returns the
-    /// principals that lose a certificate, key or password.
+    /// principals that lose a certificate, key, password or SSO binding.
     ///
     /// # Errors
     ///
@@ -105,6 +109,17 @@ impl Centre {
             affected.insert(principal);
         }
 
+        let valid = safeguards.sso_bindings.iter().map(|it| (it.principal.as_str(), it.bound_ms));
+        let valid: BTreeSet<_> = valid.collect();
+        let reset = self
+            .sso_bindings()
+            .filter(|it| it.bound <= at && !valid.contains(&(it.principal.as_str(), it.bound.0)));
+        for principal in Vec::from_iter(reset.map(|it| it.principal.clone())) {
+            self.drop_binding(&principal);
+            affected.insert(principal);
+        }
+
+        affected.extend(self.remove_replaced_phone_pins(safeguards));
         for stored in &safeguards.subjects {
             let subject = CertificateSubject::from_stored(stored.clone(), "Holder")?;
             affected.extend(self.adopt_subject(subject, at)?);
@@ -154,6 +169,7 @@ impl Centre {
         self.configure_principal(&admin, roles, None, None)?;
         // The credentials from an earlier restore must not return.
         dispatch::on_revocation(self, &admin);
+        self.drop_binding(&admin);
         self.store_subject(CertificateSubject {
             certificates: Vec::new(),
             unlisted: Some(Unlisted::default()),

@@ -2,6 +2,7 @@
 
 use alloc::format;
 
+use super::binding::SsoIdentity;
 use super::password::{Password, PasswordHash};
 use crate::apply::{Outcome, unknown_object};
 use crate::codec::stored::stored_commands;
@@ -10,12 +11,13 @@ use crate::command::metadata::{centre_wide_metadata, own_account_metadata};
 use crate::config::limit;
 use crate::event::{Event, ObjectKind};
 use crate::ids::{PrincipalId, SiteId};
-use crate::level::SELF_SERVICE_CREDENTIALS;
+use crate::level::{ACCOUNT_BINDING, SELF_SERVICE_CREDENTIALS};
 use crate::limits::PRINCIPALS_MAX;
 use crate::rejection::Rejection;
 use crate::reply::Reply;
 use crate::roles::{Role, Roles};
 use crate::site::NodeRole;
+use crate::ssh_key::PublicKey;
 use crate::state::centre::Centre;
 use crate::time::LogTime;
 
@@ -40,12 +42,23 @@ pub enum CredentialCommand {
         /// The new password's hash. `None` in the audit log.
         password: Option<PasswordHash>,
     },
+    /// [Binds](super::binding) an account to an identity that the OpenID provider has authenticated.
+    BindSso {
+        /// The account.
+        principal: PrincipalId,
+        /// The user at the provider.
+        identity: SsoIdentity,
+        /// The account's invitation or new password session, which the command consumes. `None` if
+        /// only the user name matches.
+        proof: Option<PublicKey>,
+    },
 }
 
 stored_commands! {
     CredentialCommand in credential_command {
         EnrolGateway { principal, serial; expires as expires_ms }
         ChangePassword { password; replaces as replaces_ms }
+        BindSso { principal, identity, proof }
     }
 }
 
@@ -66,6 +79,11 @@ impl CredentialCommand {
                     .without_elevation()
                     .with_subject(principal)
             }
+            Self::BindSso { principal, .. } => {
+                centre_wide_metadata("identity bind", ACCOUNT_BINDING, &[Role::Node])
+                    .without_elevation()
+                    .with_subject(principal)
+            }
             Self::ChangePassword { .. } => {
                 own_account_metadata("choose a password", SELF_SERVICE_CREDENTIALS)
             }
@@ -80,6 +98,9 @@ impl CredentialCommand {
             }
             Self::ChangePassword { replaces, password } => {
                 centre.change_password(sender, replaces, password)
+            }
+            Self::BindSso { principal, identity, proof } => {
+                centre.bind_sso(principal, identity, proof.as_ref())
             }
         }
     }

@@ -1,4 +1,4 @@
-//! Limits of sessions, passwords, invitations and IdP assertions.
+//! Limits of sessions, passwords, invitations, SSO bindings and IdP assertions.
 
 use crate::level::LARGE_CENTRES;
 use crate::limits::HOLDERS_MAX;
@@ -24,6 +24,13 @@ pub const VOUCHER_MAX: Millis = Millis::minutes(1);
 /// 21 MB at a typical 150 B per assertion, or 350 B if it is scoped to three teams.
 #[doc(alias = "ASSERTIONS_MAX")]
 pub const VOUCHERS_MAX: usize = HOLDERS_MAX;
+/// The maximum number of SSO bindings, one per account. They take 60 MB at 450 B per binding.
+pub const SSO_BINDINGS_MAX: usize = HOLDERS_MAX;
+/// The maximum length of a `sub` claim (OpenID Connect Core 1.0, section 2).
+pub const SSO_SUBJECT_BYTES_MAX: usize = 255;
+/// The maximum age of a password session that binds its account to an SSO identity. It covers a
+/// sign-in at the provider, but not an unattended browser.
+pub const BINDING_SESSION_AGE_MAX: Millis = Millis::minutes(10);
 /// The maximum number of stored passwords, one per principal. They take 50 MB at 350 B per
 /// password.
 pub const PASSWORDS_MAX: usize = HOLDERS_MAX;

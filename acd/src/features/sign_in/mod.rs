@@ -1,7 +1,8 @@
-//! Sign-in without a client certificate: sessions, passwords, invitations and IdP assertions.
+//! Sign-in without a client certificate: sessions, passwords, invitations and SSO.
 
 mod apply;
 pub mod assertion;
+pub mod binding;
 mod codec;
 mod credential;
 mod expiring;
@@ -20,19 +21,22 @@ use alloc::vec::Vec;
 use proto::stored::v1::island_item::Item as IslandItem;
 use proto::stored::v1::snapshot_item::Item;
 
+use self::binding::{BindingTable, SsoBinding};
 use self::expiring::{Expiring, ExpiringTable};
 use crate::apply::Outcome;
 use crate::apply::access::certificates::check_not_node;
 use crate::assertion::IdpAssertion;
-use crate::codec::stored::Stored;
+use crate::codec::stored::{Stored, malformed};
 use crate::collections::digest::Digest;
 use crate::command::metadata::{
     centre_wide_metadata, min_level_for_roles, node_only_metadata, own_account_metadata,
 };
 use crate::command::{Command, CommandMetadata, IdentityCommand, OperationsCommand};
+use crate::config::limit;
 use crate::event::ObjectKind;
 use crate::features::dispatch::misrouted;
 use crate::features::{Feature, ItemKey, ItemKind, Merged, Sender};
+use crate::identity::CertificateSubject;
 use crate::ids::{ContactId, NodeId, PrincipalId};
 use crate::island::Island;
 use crate::level;
@@ -54,6 +58,7 @@ pub(crate) struct SignIn {
     invitations: ExpiringTable<Invitation>,
     /// The OpenID provider's latest confirmation, for each user, that their account is still valid.
     assertions: ExpiringTable<IdpAssertion>,
+    bindings: BindingTable,
 }
 
 /// An immutable copy of [`SignIn`].
@@ -62,6 +67,7 @@ pub(crate) struct SignInFork {
     passwords: Fork<Password>,
     invitations: Fork<Invitation>,
     assertions: Fork<IdpAssertion>,
+    bindings: Fork<SsoBinding>,
 }
 
 impl Feature for SignIn {
@@ -94,6 +100,10 @@ impl Feature for SignIn {
             Command::Identity(I::DeletePassword { principal }) => {
                 by_admin("identity delete-password").with_subject(principal)
             }
+            Command::Identity(I::UnbindSso { principal }) => {
+                centre_wide_metadata("identity unbind", level::ACCOUNT_BINDING, &[Role::Admin])
+                    .with_subject(principal)
+            }
             // Not audited: there are several per user per minute, and the sign-in is audited. Only
             // nodes may report the provider's response, not gateways.
             Command::Identity(I::Vouch { roles, limits, .. }) => {
@@ -125,6 +135,7 @@ impl Feature for SignIn {
                 check_not_node(&principal)?;
                 centre.delete_password(&principal)
             }
+            Command::Identity(I::UnbindSso { principal }) => centre.unbind_sso(principal),
             Command::Identity(I::Vouch { principal, roles, limits, until }) => {
                 check_not_node(&principal)?;
                 centre.put_idp_assertion(principal, roles, limits, until)
@@ -149,7 +160,10 @@ impl Feature for SignIn {
     fn is_urgent(command: &Command) -> bool {
         matches!(
             command,
-            Command::Duty(_) | Command::Identity(IdentityCommand::DeletePassword { .. })
+            Command::Duty(_)
+                | Command::Identity(
+                    IdentityCommand::DeletePassword { .. } | IdentityCommand::UnbindSso { .. }
+                )
         )
     }
 
@@ -159,12 +173,13 @@ impl Feature for SignIn {
     }
 
     fn hash(&self, mode: HashMode, digest: &mut Digest) -> u128 {
-        let Self { sessions, passwords, invitations, assertions } = self;
+        let Self { sessions, passwords, invitations, assertions, bindings } = self;
         let sums = [
             mode.of(sessions, (), digest),
             mode.of(passwords, (), digest),
             mode.of(invitations, (), digest),
             mode.of(assertions, (), digest),
+            mode.of(bindings, (), digest),
         ];
         sums.into_iter().fold(0, u128::wrapping_add)
     }
@@ -174,6 +189,7 @@ impl Feature for SignIn {
         self.passwords.update_cached_hash(digest);
         self.invitations.update_cached_hash(digest);
         self.assertions.update_cached_hash(digest);
+        self.bindings.update_cached_hash(digest);
     }
 
     fn fork(&self) -> SignInFork {
@@ -182,6 +198,7 @@ impl Feature for SignIn {
             passwords: self.passwords.fork(),
             invitations: self.invitations.fork(),
             assertions: self.assertions.fork(),
+            bindings: self.bindings.fork(),
         }
     }
 
@@ -191,12 +208,14 @@ impl Feature for SignIn {
             ItemKind::Password => write_table(&fork.passwords, Item::Password, out),
             ItemKind::Invitation => write_table(&fork.invitations, Item::Invitation, out),
             ItemKind::Voucher => write_table(&fork.assertions, Item::Voucher, out),
+            ItemKind::SsoBinding => write_table(&fork.bindings, Item::SsoBinding, out),
             _ => misrouted(),
         }
     }
 
     fn restore(centre: &mut Centre, item: Item) -> Result<ItemKey, Rejection> {
-        let Self { sessions, passwords, invitations, assertions } = &mut centre.features.sign_in;
+        let Self { sessions, passwords, invitations, assertions, bindings } =
+            &mut centre.features.sign_in;
         match item {
             Item::SignInSession(stored) => {
                 let session = SignInSession::from_stored(stored, "SignInSession")?;
@@ -224,20 +243,38 @@ impl Feature for SignIn {
                 let what = "people who sign in by the provider";
                 restore_expiring(assertions, assertion, what, limits::VOUCHERS_MAX)
             }
+            Item::SsoBinding(stored) => {
+                let binding = SsoBinding::from_stored(stored, "SsoBinding")?;
+                let what = "people who sign in by the provider";
+                limit(what, bindings.len() + 1, limits::SSO_BINDINGS_MAX)?;
+                let key = binding.key();
+                if bindings.find(key).is_some() || bindings.account_of(&binding.identity).is_some()
+                {
+                    return Err(malformed(alloc::format!("{key} is twice among the {what}")));
+                }
+                let key = ItemKey::Text(key.into());
+                bindings.insert(binding);
+                Ok(key)
+            }
             _ => misrouted(),
         }
     }
 
     fn check_invariants(centre: &Centre) -> Result<(), String> {
-        let Self { sessions, passwords, invitations, assertions } = &centre.features.sign_in;
-        if !(sessions.is_consistent() && invitations.is_consistent() && assertions.is_consistent())
+        let Self { sessions, passwords, invitations, assertions, bindings } =
+            &centre.features.sign_in;
+        if !(sessions.is_consistent()
+            && invitations.is_consistent()
+            && assertions.is_consistent()
+            && bindings.is_consistent())
         {
             return Err("an index of a sign-in table is outdated".into());
         }
         let is_bounded = sessions.len() <= limits::sessions_max(centre.feature_level)
             && passwords.len() <= limits::PASSWORDS_MAX
             && invitations.len() <= limits::invitations_max(centre.feature_level)
-            && assertions.len() <= limits::VOUCHERS_MAX;
+            && assertions.len() <= limits::VOUCHERS_MAX
+            && bindings.len() <= limits::SSO_BINDINGS_MAX;
         if is_bounded { Ok(()) } else { Err("a sign-in table exceeds its limit".into()) }
     }
 
@@ -246,6 +283,7 @@ impl Feature for SignIn {
             command,
             Command::Duty(OperationsCommand::SignIn { .. } | OperationsCommand::SignOut { .. })
                 | Command::Identity(IdentityCommand::Vouch { .. })
+                | Command::Credential(CredentialCommand::BindSso { proof: None, .. })
         )
     }
 
@@ -270,6 +308,14 @@ impl Feature for SignIn {
                 let sessions = &mut centre.features.sign_in.sessions;
                 sessions.remove_all(sessions.find(session.as_str()));
             }
+            Merged::AuditEntry(AuditRecord {
+                refused: None,
+                command: Command::Credential(CredentialCommand::BindSso { principal, identity, .. }),
+                ..
+            }) => {
+                // If the account has meanwhile got another owner, the user's next renewal fails.
+                drop(centre.bind_sso(principal.clone(), identity.clone(), None));
+            }
             _ => {}
         }
     }
@@ -289,7 +335,12 @@ impl Feature for SignIn {
     }
 
     fn on_revocation(centre: &mut Centre, principal: &PrincipalId) -> bool {
-        let Self { sessions, assertions, .. } = &mut centre.features.sign_in;
+        let is_removed = centre.permanent_roles(principal).is_empty()
+            && !centre.subject(principal).is_some_and(CertificateSubject::is_revoked);
+        let Self { sessions, assertions, bindings, .. } = &mut centre.features.sign_in;
+        if is_removed {
+            bindings.remove(principal);
+        }
         let had_sessions = sessions.remove_all(sessions.of_principal(principal));
         assertions.remove_all(assertions.of_principal(principal));
         centre.drop_password(principal) || had_sessions

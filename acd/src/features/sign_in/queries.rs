@@ -46,6 +46,33 @@ impl Centre {
         self.features.sign_in.invitations.by_key(key.as_str()).filter(|found| now < found.expires)
     }
 
+    /// Like [`Self::invitation`], but returns `None` if another unused invitation of the same user
+    /// expires later. Such pairs were created below feature level 7, which stored no creation time.
+    pub fn newest_invitation(&self, key: &PublicKey, now: LogTime) -> Option<&Invitation> {
+        let invitations = &self.features.sign_in.invitations;
+        self.invitation(key, now).filter(|found| {
+            let mut others = invitations.of_principal(&found.principal).into_iter();
+            others.all(|slot| {
+                let other = invitations.get(slot);
+                other.used || other.expires <= found.expires
+            })
+        })
+    }
+
+    /// Returns the account whose ownership `proof` shows at `now`, for binding it to an SSO identity.
+    /// `proof` must be an unused invitation or a recent password session.
+    pub fn binding_owner(&self, proof: &PublicKey, now: LogTime) -> Option<&PrincipalId> {
+        let Some(session) = self.sign_in_session(proof) else {
+            let invitation = self.newest_invitation(proof, now).filter(|found| !found.used);
+            return invitation.map(|found| &found.principal);
+        };
+        let is_recent = now <= session.began.plus(limits::BINDING_SESSION_AGE_MAX);
+        let is_by_password = !session.vouched
+            && session.ssh_key.is_none()
+            && self.password_of(&session.principal).is_some();
+        self.owner_of(proof, now).filter(|_| is_recent && is_by_password).map(|(owner, _)| owner)
+    }
+
     /// Iterates over the IdP assertions, by which the OpenID provider confirms users' accounts, in
     /// arbitrary order. May include expired assertions.
     pub fn assertions(&self) -> impl Iterator<Item = &IdpAssertion> {
@@ -103,12 +130,13 @@ impl Centre {
 }
 
 impl SignInFork {
-    /// Iterates over the principals that have a session, a password or an invitation. A principal
-    /// may appear several times.
+    /// Iterates over the principals that have a session, a password, an invitation or an SSO binding.
+    /// A principal may appear several times.
     pub(crate) fn principals(&self) -> impl Iterator<Item = &PrincipalId> {
         let sessions = self.sessions.iter().map(|session| &session.principal);
         let passwords = self.passwords.iter().map(|password| &password.principal);
         let invitations = self.invitations.iter().map(|invitation| &invitation.principal);
-        sessions.chain(passwords).chain(invitations)
+        let bindings = self.bindings.iter().map(|binding| &binding.principal);
+        sessions.chain(passwords).chain(invitations).chain(bindings)
     }
 }

@@ -4,6 +4,7 @@ use alloc::vec;
 use alloc::vec::Vec;
 
 use super::CredentialCommand;
+use super::binding::{SsoIdentity, SsoSubject};
 use crate::codec::samples::values::{TIMESTAMP, label, principal, scope, ssh_key};
 use crate::command::{Command, IdentityCommand, NewSession, OperationsCommand};
 use crate::password::PasswordHash;
@@ -20,6 +21,7 @@ pub(super) fn commands() -> Vec<Command> {
     let identity = [
         I::Invite { principal: principal(), invitation: invitation(), expires: TIMESTAMP },
         I::DeletePassword { principal: principal() },
+        I::UnbindSso { principal: principal() },
         vouch(Roles::of(&[Role::Viewer, Role::Admin]), vec![limit]),
         vouch(Roles::NONE, vec![]),
     ];
@@ -35,7 +37,14 @@ pub(super) fn commands() -> Vec<Command> {
         },
     ];
     let change = |password| CredentialCommand::ChangePassword { replaces: TIMESTAMP, password };
+    let bind = |proof| CredentialCommand::BindSso {
+        principal: principal(),
+        identity: SsoIdentity { issuer: label(), subject: SsoSubject::new("f3a1").unwrap() },
+        proof,
+    };
     let credentials = [
+        bind(None),
+        bind(Some(invitation())),
         CredentialCommand::EnrolGateway { principal: principal(), serial: 7, expires: TIMESTAMP },
         change(None),
         change(PasswordHash::new("$argon2id$v=19$m=8,t=1,p=1$AAAA$BBBB").ok()),

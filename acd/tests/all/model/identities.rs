@@ -49,6 +49,10 @@ impl Model {
             | IdentityCommand::Invite { principal, .. }
             | IdentityCommand::DeletePassword { principal }
             | IdentityCommand::Vouch { principal, .. } => principal,
+            // The generators bind no accounts.
+            IdentityCommand::UnbindSso { principal } => {
+                return Err(unknown_object("SSO binding", principal.as_str()));
+            }
             IdentityCommand::DeleteSshKey { key } => {
                 let Some(gone) = self.ssh_keys.remove(&key) else {
                     return Err(unknown_object("SSH key", key.as_str()));
@@ -137,6 +141,7 @@ impl Model {
             | IdentityCommand::DeleteSshKey { .. }
             | IdentityCommand::Invite { .. }
             | IdentityCommand::DeletePassword { .. }
+            | IdentityCommand::UnbindSso { .. }
             | IdentityCommand::Vouch { .. } => unreachable!("handled above"),
         };
         if existing.as_ref() == Some(&after) {
@@ -146,7 +151,8 @@ impl Model {
         let revoked = invalidates_any(&before, &after);
         self.subjects.retain(|subject| subject.id != principal);
         self.subjects.push(CertificateSubject { revision, ..after });
-        self.events.push(Event::Identity { principal, revoked });
+        self.events.push(Event::Identity { principal: principal.clone(), revoked });
+        self.log_out_if_revoked(&principal);
         Ok(Reply::Revised { revision })
     }
 
@@ -173,6 +179,9 @@ impl Model {
             return Err(Rejection::OutOfRange { what, value, min: now.0 + 1, max: u64::MAX });
         }
         self.invitations.retain(|_, existing| existing.expires > now);
+        if self.feature_level >= 7 {
+            self.invitations.retain(|_, existing| existing.principal != principal);
+        }
         let longest = if self.replay { expires } else { now.plus(Millis::days(30)) };
         let new = Invitation {
             key: key.clone(),

@@ -70,6 +70,14 @@ const OIDC_STATE: CookieSpec = CookieSpec {
     max_age_s: Some(15 * 60),
 };
 
+/// Marks a browser whose user signed out here, but not at the OpenID provider.
+const PROVIDER_SESSION_LEFT: CookieSpec = CookieSpec {
+    name: "qc_oidc_left",
+    is_shared: true,
+    max_age_s: Some(LIFETIME_S_MAX),
+    ..OIDC_STATE
+};
+
 /// The device cookie. It lists the users who have previously signed in to this gateway from the
 /// same browser.
 const KNOWN_USERS: CookieSpec = CookieSpec {
@@ -189,6 +197,20 @@ pub(crate) fn set_oidc_state(web_app: &WebAppConfig, state: &str, headers: &mut 
 /// Expires the OpenID sign-in state cookie.
 pub(crate) fn clear_oidc_state(web_app: &WebAppConfig, headers: &mut HeaderMap) {
     set_cookie(web_app, &OIDC_STATE, None, headers);
+}
+
+/// Returns whether the browser may still have the previous user's session at the OpenID provider.
+pub(crate) fn is_provider_session_left(web_app: &WebAppConfig, headers: &HeaderMap) -> bool {
+    text(web_app, headers, &PROVIDER_SESSION_LEFT).is_some()
+}
+
+/// Sets or expires the cookie that [`is_provider_session_left`] reads.
+pub(crate) fn set_provider_session_left(
+    web_app: &WebAppConfig,
+    is_left: bool,
+    headers: &mut HeaderMap,
+) {
+    set_cookie(web_app, &PROVIDER_SESSION_LEFT, is_left.then_some("1"), headers);
 }
 
 /// Returns the value of a request's device cookie. This cookie lists the users who have previously

@@ -36,7 +36,7 @@ pub(super) fn person(role: &str) -> api::Person {
 ///
 /// The mock node treats the authorisation code as the mock provider's port number. It connects to
 /// that port through the gateway's tunnel and reads the user's name. A session renewal is rejected
-/// if its refresh token is `disabled`.
+/// if its refresh token is `disabled`, and the token `endless` has no sign-out page.
 pub(super) fn query_provider(mut messages: Messages) -> Response<Body> {
     let (sender, receiver) = unbounded_channel();
     tokio::spawn(async move {
@@ -52,7 +52,8 @@ pub(super) fn query_provider(mut messages: Messages) -> Response<Body> {
         };
         match messages.wanted().await {
             Some(Wanted::Begin(begin)) => {
-                tells(Said::GoTo(format!("https://id.example/in?state={}", begin.state)));
+                let page = if begin.binds || begin.reauthenticate { "again" } else { "in" };
+                tells(Said::GoTo(format!("https://id.example/{page}?state={}", begin.state)));
             }
             Some(Wanted::Finish(finish)) => {
                 let port = finish.code.parse().expect("a port");
@@ -71,6 +72,9 @@ pub(super) fn query_provider(mut messages: Messages) -> Response<Body> {
             Some(Wanted::Renew(renew)) => {
                 let role = renew.session.trim_start_matches("qs_").trim_end_matches('a').to_owned();
                 tells(admitted(&role, "second"));
+            }
+            Some(Wanted::Leave(leave)) if leave.refresh_token == "endless" => {
+                tells(Said::GoTo(leave.return_to));
             }
             Some(Wanted::Leave(leave)) => {
                 tells(Said::GoTo(format!("https://id.example/out?to={}", leave.return_to)));

@@ -2,6 +2,7 @@
 //!
 //! ```text
 //!  GET  /seat/oidc        ─▶ a node returns the provider's URL ─▶ the browser signs in, and returns with a code to
+//!  POST /seat/oidc/bind   ─▶ the same, with a password or an invitation whose account is to be bound
 //!  GET  /seat/oidc/back   ─▶ a node redeems the code ─▶ a session, and a redirect to the original page
 //!  POST /seat/oidc/renew  ─▶ a node revalidates the user; the web app calls this periodically
 //!  GET  /seat/oidc/leave  ─▶ a node returns the provider's sign-out URL ─▶ the browser is redirected
@@ -20,11 +21,14 @@ use hyper::{Response, StatusCode, Uri};
 use proto::api::v1 as api;
 use proto::api::v1::with_provider_request::{Begin, Finish, Leave, Message as Wanted, Renew};
 use proto::api::v1::with_provider_response::{Admitted, Message as Said};
+use proto::error_text::ErrorText;
+use serde::Deserialize;
 use serde_json::json;
 use tokio::time::timeout;
 use tonic::{Code, Status};
 
-use super::tunnel;
+use super::json::PrivateJson;
+use super::{calls, tunnel};
 use crate::browser::cookie;
 use crate::browser::origin::WebAppConfig;
 use crate::protocol::limits::{self, RequestClass};
@@ -46,8 +50,18 @@ pub(super) const SIGN_OUT_PATH: &str = "/seat/oidc/leave";
 const SIGN_IN_PAGES: [&str; 3] = ["/", "/floor", "/wall"];
 /// Maximum length of the URL fragment that is preserved across an OpenID sign-in.
 const FRAGMENT_BYTES_MAX: usize = 500;
+/// Maximum length of an invitation's secret that is stored in a cookie.
+const INVITATION_BYTES_MAX: usize = 64;
 /// The timeout for looking up the OpenID provider's sign-out URL.
 const SIGN_OUT_URL_TIMEOUT: Duration = Duration::from_secs(5);
+
+/// The proof that a user owns the account that is to be bound to their SSO identity.
+#[derive(Deserialize)]
+#[serde(untagged, deny_unknown_fields)]
+enum BindingProof {
+    Password { name: String, password: String },
+    Invitation { invitation: String },
+}
 
 pub(super) fn routes() -> Vec<Route> {
     vec![
@@ -56,6 +70,8 @@ pub(super) fn routes() -> Vec<Route> {
         Route::get("/seat/oidc", Access::Navigation, redirect_to_provider)
             .calls("SignIn/WithProvider")
             .with_parameters(&[Parameter::internal("to")]),
+        Route::post("/seat/oidc/bind", Access::Anonymous, begin_binding)
+            .calls("SignIn/WithProvider"),
         Route::get(CALLBACK_PATH, Access::Navigation, oidc_callback).calls("SignIn/WithProvider"),
         Route::post("/seat/oidc/renew", Access::Anonymous, renew_session)
             .calls("SignIn/WithProvider"),
@@ -77,11 +93,11 @@ async fn redirect_to_provider(
     State(app): State<Arc<AppState>>,
     WebApp(web_app): WebApp,
     query: Query,
+    headers: HeaderMap,
 ) -> Result<Response<Body>, Problem> {
     let to = sanitise_return_path(query.text("to").unwrap_or_default());
-    let (state, verifier) = (random_secret(), random_secret());
-    let oidc_state = format!("{state}.{verifier}.{to}");
-    let begin = Begin { redirect_uri: web_app.url_of(CALLBACK_PATH), state, verifier };
+    let (mut begin, oidc_state) = new_sign_in(&web_app, "", to);
+    begin.reauthenticate = cookie::is_provider_session_left(&web_app, &headers);
     let mut response = match app.call_provider(Wanted::Begin(begin)).await {
         Ok(Said::GoTo(provider)) => redirect(&provider)?,
         Ok(_) => return Err(odd()),
@@ -89,6 +105,50 @@ async fn redirect_to_provider(
     };
     cookie::set_oidc_state(&web_app, &oidc_state, response.headers_mut());
     Ok(response)
+}
+
+/// Starts a sign-in that binds an account, and responds with the provider's URL.
+async fn begin_binding(
+    State(app): State<Arc<AppState>>,
+    WebApp(web_app): WebApp,
+    Extension(peer): Peer,
+    headers: HeaderMap,
+    PrivateJson(proof): PrivateJson<BindingProof>,
+) -> Result<Response<Body>, Problem> {
+    let proof = match proof {
+        BindingProof::Password { name, password } => {
+            let request = app.password_request(&web_app, &headers, &peer, name, password);
+            let why = "too many sign-ins are in progress: try again";
+            let _turn = acquire_permit(&app.sign_ins, limits::SIGN_IN_PERMIT_TIMEOUT, why).await?;
+            calls::sign_in_with_password(&app.command_client(), request).await?.secret
+        }
+        BindingProof::Invitation { invitation } => invitation,
+    };
+    let is_plain = proof.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b'_');
+    if !is_plain || !(1..=INVITATION_BYTES_MAX).contains(&proof.len()) {
+        return Err(Problem::not_signed_in());
+    }
+    let (begin, oidc_state) = new_sign_in(&web_app, &proof, SIGN_IN_PAGES[0]);
+    let provider = match app.call_provider(Wanted::Begin(begin)).await {
+        Ok(Said::GoTo(provider)) => provider,
+        Ok(_) => return Err(odd()),
+        Err(status) if status.code() == Code::FailedPrecondition => {
+            return Err(Problem::new(StatusCode::CONFLICT, "needs-upgrade", status.message()));
+        }
+        Err(_) => return Err(Problem::unavailable()),
+    };
+    let mut response = ok(&json!({ "then": provider }));
+    cookie::set_oidc_state(&web_app, &oidc_state, response.headers_mut());
+    Ok(response)
+}
+
+/// Returns the request for a sign-in, and its state for the cookie. `proof` is empty unless the
+/// sign-in binds an account.
+fn new_sign_in(web_app: &WebAppConfig, proof: &str, return_path: &str) -> (Begin, String) {
+    let (state, verifier) = (random_secret(), random_secret());
+    let oidc_state = format!("{state}.{verifier}.{proof}.{return_path}");
+    let (redirect_uri, binds) = (web_app.url_of(CALLBACK_PATH), !proof.is_empty());
+    (Begin { redirect_uri, state, verifier, binds, reauthenticate: false }, oidc_state)
 }
 
 /// Handles the redirect back from the OpenID provider and signs the user in.
@@ -108,9 +168,10 @@ async fn oidc_callback(
     let said = said.filter(is_allowed).collect::<Vec<_>>().join("&");
     let query = Query::parse(Some(&said), &CALLBACK_PARAMETERS)?;
     let oidc_state = cookie::oidc_state(&web_app, &headers).unwrap_or_default();
-    let mut oidc_state = oidc_state.splitn(3, '.').map(str::to_owned);
+    let mut oidc_state = oidc_state.splitn(4, '.').map(str::to_owned);
     let state = oidc_state.next().filter(|state| !state.is_empty());
     let verifier = oidc_state.next().unwrap_or_default();
+    let proof = oidc_state.next().filter(|proof| !proof.is_empty());
     let to = oidc_state.next().unwrap_or_default();
     let to = sanitise_return_path(&to);
 
@@ -125,6 +186,7 @@ async fn oidc_callback(
                 verifier,
                 address: peer.address.to_string(),
                 client_secret,
+                proof,
             };
             app.call_provider(Wanted::Finish(finish)).await
         }
@@ -139,6 +201,9 @@ async fn oidc_callback(
     let mut response = match outcome {
         Ok(Said::Admitted(admitted)) => {
             app.set_session_cookies(&web_app, admitted, &peer, &mut cookies)?;
+            if cookie::is_provider_session_left(&web_app, &headers) {
+                cookie::set_provider_session_left(&web_app, false, &mut cookies);
+            }
             redirect(to)?
         }
         Ok(_) => return Err(odd()),
@@ -205,6 +270,11 @@ async fn sign_out_at_provider(
     };
     let sign_out_url = timeout(SIGN_OUT_URL_TIMEOUT, sign_out_url).await.ok().flatten();
     let mut response = redirect(sign_out_url.as_deref().unwrap_or(SIGN_IN_PAGES[0]))?;
+    // The provider is unreachable, or has no sign-out page.
+    let is_left = sign_out_url.is_none_or(|url| url == web_app.url_of("/"));
+    if is_left && cookie::read_refresh_token(&web_app, &headers).is_some() {
+        cookie::set_provider_session_left(&web_app, true, response.headers_mut());
+    }
     cookie::clear_refresh_token(&web_app, &headers, response.headers_mut());
     Ok(response)
 }
@@ -260,9 +330,13 @@ fn sanitise_return_path(text: &str) -> &str {
 /// Its fragment carries the reason for the failure, for the web app to display.
 fn sign_in_error_url(return_path: &str, error: &Status) -> String {
     let page = return_path.split('#').next().unwrap_or_default();
-    let error = match error.code() {
-        Code::Unauthenticated => "no",
-        Code::FailedPrecondition => "nobody",
+    let id = ErrorText::from_status(error).map(|error| error.id);
+    let error = match (id.as_deref(), error.code()) {
+        (Some("sso-account-unbound"), _) => "unbound",
+        (Some("sso-account-taken"), _) => "taken",
+        (Some("sso-proof-invalid"), _) => "expired",
+        (_, Code::Unauthenticated) => "no",
+        (_, Code::FailedPrecondition) => "nobody",
         _ => "later",
     };
     format!("{page}#refused={error}")

@@ -63,12 +63,8 @@ async fn sign_in_with_password(
     headers: HeaderMap,
     PrivateJson(body): PrivateJson<PasswordSignIn>,
 ) -> Result<Response<Body>, Problem> {
-    let PasswordSignIn { name: principal, password, new_password } = body;
-    let address = peer.address.to_string();
-    let users = cookie::known_users(&web_app, &headers);
-    let derive = |text: &str| state.nodes.derive_token(text);
-    let browser = device_cookie::browser_id(users.as_deref(), &principal, derive);
-    let request = api::WithPasswordRequest { principal, password, address, browser };
+    let PasswordSignIn { name, password, new_password } = body;
+    let request = state.password_request(&web_app, &headers, &peer, name, password);
     let client = state.command_client();
     let attempt = async {
         match new_password {
@@ -132,6 +128,21 @@ async fn get_user(
 }
 
 impl AppState {
+    /// Builds the request to verify a password that a browser has sent.
+    pub(super) fn password_request(
+        &self,
+        web_app: &WebAppConfig,
+        headers: &HeaderMap,
+        peer: &RemotePeer,
+        principal: String,
+        password: String,
+    ) -> api::WithPasswordRequest {
+        let users = cookie::known_users(web_app, headers);
+        let derive = |text: &str| self.nodes.derive_token(text);
+        let browser = device_cookie::browser_id(users.as_deref(), &principal, derive);
+        api::WithPasswordRequest { principal, password, address: peer.address.to_string(), browser }
+    }
+
     /// Runs the sign-in `attempt`, waiting first if too many sign-ins are in progress. On success,
     /// sets the session cookie and adds the user to the browser's device cookie.
     async fn sign_in(

@@ -267,6 +267,7 @@ impl<RT: AsyncRuntime> IdentitiesService<RT> {
                 scope: centre
                     .limit_of(name, GroupRoles::grantable())
                     .map(|scope| scope_to_stored(&scope)),
+                sso_binding: centre.sso_binding(name).map(Into::into),
                 reactivated: subject.is_some_and(|subject| subject.reactivated),
                 unlisted_since_ms: subject
                     .and_then(CertificateSubject::good_since)

@@ -18,6 +18,7 @@ fn begin_request() -> Wanted {
         redirect_uri: "https://desk.example/seat/oidc/back".to_owned(),
         state: "state".to_owned(),
         verifier: "verifier".to_owned(),
+        ..Begin::default()
     })
 }
 

@@ -1,4 +1,5 @@
-// An OpenID provider that knows Maria and Sofia, and asks them nothing. What else it does it is told line by line.
+// An OpenID provider that signs in a test user without a prompt. It reads commands from stdin, one per line.
+// By the library's default, ID tokens have only `sub`, and the other claims come from UserInfo.
 // node provider.mjs LIBRARY CERTIFICATE KEY ADDRESS PAGES LISTEN_IP
 import {readFileSync} from 'node:fs'
 import {createServer} from 'node:https'
@@ -9,12 +10,15 @@ const {default: Provider} = await import(library)
 
 let isDisabled = false
 let namesAgain = true
+/** The users, by subject. */
 const people = {
-  maria: {sub: 'f3a1', preferred_username: 'Maria@example.com', groups: ['canteen', 'leads']},
-  sofia: {sub: 'f3a2', preferred_username: 'Sofia@example.com', groups: ['canteen', 'renewals']},
+  f3a1: {preferred_username: 'Marta@example.com', groups: ['canteen', 'leads']},
+  f3a2: {preferred_username: 'Sofia@example.com', groups: ['canteen', 'renewals']},
+  f3a3: {preferred_username: 'keeper', groups: []},
+  f3a4: {preferred_username: 'keeper', groups: ['leads']},
 }
 /** Who sits at the browser. */
-let person = 'maria'
+let person = 'f3a1'
 
 const provider = new Provider(`https://${address}`, {
   clients: [
@@ -27,9 +31,8 @@ const provider = new Provider(`https://${address}`, {
     },
   ],
   claims: {openid: ['sub'], profile: ['preferred_username', 'groups']},
-  conformIdTokenClaims: false,
   cookies: {keys: ['a secret of this test']},
-  findAccount: async (_, accountId) => (isDisabled ? undefined : {accountId, claims: async () => people[accountId]}),
+  findAccount: async (_, accountId) => (isDisabled ? undefined : {accountId, claims: async () => ({sub: accountId, ...people[accountId]})}),
   issueRefreshToken: async () => true,
   async loadExistingGrant({oidc}) {
     const grant = new oidc.provider.Grant({clientId: oidc.client.clientId, accountId: oidc.session.accountId})
@@ -63,7 +66,10 @@ const deeds = {
   disable: () => (isDisabled = true),
   enable: () => (isDisabled = false),
   'renew without ID tokens': () => (namesAgain = false),
-  'seat sofia': () => (person = 'sofia'),
+  'seat sofia': () => (person = 'f3a2'),
+  'seat keeper': () => (person = 'f3a3'),
+  'seat namesake': () => (person = 'f3a4'),
+  'rename keeper': () => (people.f3a3.preferred_username = 'renamed'),
   fall() {
     server.close()
     server.closeAllConnections()

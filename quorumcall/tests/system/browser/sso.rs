@@ -10,7 +10,7 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::thread;
 
 use rcgen::{CertifiedKey, generate_simple_self_signed};
-use serde_json::json;
+use serde_json::{Value, json};
 
 use super::fixture::{AGENT_QUEUES, WebFixture};
 use super::page::{AxNode, Page};
@@ -88,6 +88,12 @@ impl Provider {
         fs::write(file("sign-in.toml"), settings).expect("writable");
         let settings = file("sign-in.toml").display().to_string();
         centre.world.must_run(&["apply", "-f", &settings, "--yes", "--reason", "test"]);
+        // Each provider has its own issuer, so an earlier test's bindings would lock its users out.
+        for user in ["marta", "sofia"] {
+            let status = centre.world.run_as_operator(&["identity", "unbind", user, "--yes"]);
+            let error = String::from_utf8_lossy(&status.stderr);
+            assert!(status.status.success() || error.contains("E-NOT-FOUND"), "{error}");
+        }
         provider
     }
 
@@ -150,6 +156,69 @@ fn sso_grants_group_roles_until_provider_revokes_access() {
     force_renewal(&page);
     page.wait_for_script(RENEWED);
     page.find("heading", "Queues");
+}
+
+#[test]
+fn account_with_password_is_bound_only_by_its_owner_or_an_invitation() {
+    const PASSWORD: &str = "four words nobody combines";
+    let centre = WebFixture::isolated("sso-binding");
+    let mut provider = Provider::start(&centre);
+    let (world, origin) = (&centre.world, &centre.gateway.web_app_url);
+    let file = world.data_path("keeper.toml");
+    fs::write(&file, "[[principal]]\nid = \"keeper\"\nroles = [\"supervisor\"]\n")
+        .expect("writable");
+    world.must_run(&["apply", "-f", &file.display().to_string(), "--yes"]);
+    drop(centre.onboard("keeper", &centre.gateway));
+    let bound_subject = || {
+        let list = world.must_run(&["identity", "list", "--linearizable", "-o", "json"]);
+        let list: Value = serde_json::from_str(&list).expect("JSON");
+        let mut rows = list["identities"].as_array().expect("a list").iter();
+        rows.find(|row| row["principal"] == "keeper").expect("a row")["sso"]["subject"].clone()
+    };
+    let sign_in = || {
+        let page = centre.open_page(&format!("{origin}/floor/agents"));
+        page.click("button", "Sign in with Example ID");
+        page
+    };
+
+    provider.send_command("seat keeper");
+    let owner = sign_in();
+    owner.wait_for_all(&["not linked to single sign-on yet"]);
+    owner.fill("textbox", "User name", "keeper");
+    owner.fill("textbox", "Password", PASSWORD);
+    owner.screenshot("sso-unbound");
+    owner.click("button", "Link this account to Example ID");
+    owner.find("heading", "Queues");
+    assert_eq!(bound_subject(), "f3a3");
+
+    provider.send_command("seat namesake");
+    sign_in().wait_for_all(&["linked to another single sign-on user"]);
+    provider.send_command("seat keeper");
+    provider.send_command("rename keeper");
+    let renamed = sign_in();
+    renamed.find("heading", "Agents");
+    assert_eq!(renamed.evaluate("fetch('/seat/me').then(it => it.json())")["person"], "keeper");
+
+    let admin = centre.onboard("zinaida", &centre.gateway);
+    admin.navigate(&format!("{origin}/admin/people/keeper"));
+    admin.wait_for_all(&["f3a3"]);
+    admin.screenshot("sso-binding");
+    admin.click("button", "Reset SSO link");
+    admin.fill("textbox", "Reason", "new provider");
+    admin.wait_for_all(&["Single sign-on sessions end"]);
+    admin.press("Enter");
+    admin.wait_for_all(&["SSO links reset: 1"]);
+    assert_eq!(bound_subject(), Value::Null);
+    renamed.find("button", "Sign in with Example ID");
+
+    provider.send_command("seat namesake");
+    let link = world.must_run(&["identity", "invite", "keeper", "--address", origin]);
+    let invited = centre.open_page(link.trim());
+    invited.find("button", "Use Example ID instead");
+    invited.screenshot("sso-invitation");
+    invited.click("button", "Use Example ID instead");
+    invited.find("heading", "Queues");
+    assert_eq!(bound_subject(), "f3a4");
 }
 
 /// Returns whether the accessibility `tree` shows only the given agent and queue.

@@ -1,5 +1,6 @@
 //! The handlers of sign-in commands.
 
 mod assertions;
+mod bindings;
 mod passwords;
 mod sessions;

@@ -15,7 +15,8 @@ use crate::time::LogTime;
 use crate::{level, limits};
 
 impl Centre {
-    /// Invites a user to choose a password. Also removes expired invitations.
+    /// Invites a user to choose a password. Also removes the user's earlier invitations, and all
+    /// expired ones.
     pub(in crate::features::sign_in) fn invite(
         &mut self,
         principal: PrincipalId,
@@ -39,6 +40,9 @@ impl Centre {
         let invitations = &mut self.features.sign_in.invitations;
         let mut over = invitations.expired(now);
         over.extend(invitations.find(key.as_str()));
+        if self.feature_level >= level::ACCOUNT_BINDING {
+            over.extend(invitations.of_principal(&principal));
+        }
         let count = invitations.len() - over.len() + 1;
         limit("invitations of people", count, limits::invitations_max(self.feature_level))?;
         invitations.remove_all(over);

@@ -5,6 +5,7 @@ use proto::api::v1 as api;
 use proto::stored::v1 as stored;
 use serde::Serialize;
 
+use super::unbind::BoundIdentity;
 use super::{ListedCertificate, format_roles, roles, serial_text};
 use crate::connection::ClusterConnection;
 use crate::failure::Failure;
@@ -60,6 +61,8 @@ struct PrincipalRow {
     password_ms: Option<u64>,
     /// When the invitation to set a password expires. `None` if there is no invitation.
     invited_until_ms: Option<u64>,
+    /// The SSO identity that can sign in as this principal, if any.
+    sso: Option<BoundIdentity>,
     /// The principal's scope. `None` if unrestricted.
     only: Option<PrincipalScope>,
 }
@@ -106,6 +109,7 @@ impl PrincipalRow {
             sessions: row.sessions.iter().map(Session::of).collect(),
             password_ms: row.password_ms,
             invited_until_ms: row.invited_until_ms,
+            sso: BoundIdentity::of(row),
             only: row.scope.clone().map(|scope| {
                 let stored::Scope { teams, queues, sites } = scope;
                 PrincipalScope { teams, queues, sites }
@@ -163,6 +167,7 @@ impl Printable for IdentityList {
             left("UNLISTED"),
             right("SESSIONS"),
             left("SCOPE"),
+            left("SSO SUBJECT"),
         ]);
         for row in &self.identities {
             let who =
@@ -178,6 +183,7 @@ impl Printable for IdentityList {
                 let others = if at == 0 { row.other_credentials() } else { String::new() };
                 let sessions = Some(row.sessions.len()).filter(|count| at == 0 && *count > 0);
                 let only = row.only.as_ref().filter(|_| at == 0).map(PrincipalScope::joined_names);
+                let sso = row.sso.as_ref().filter(|_| at == 0).map(|sso| sso.subject.clone());
                 table.row([
                     principal,
                     kind,
@@ -187,6 +193,7 @@ impl Printable for IdentityList {
                     others,
                     sessions.map(|count| count.to_string()).unwrap_or_default(),
                     only.unwrap_or_default(),
+                    sso.unwrap_or_default(),
                 ]);
             }
         }

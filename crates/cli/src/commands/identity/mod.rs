@@ -7,6 +7,7 @@ mod list;
 mod password;
 mod revoke;
 mod ssh_key;
+mod unbind;
 
 use std::io::Write;
 use std::path::PathBuf;
@@ -22,6 +23,7 @@ use serde::Serialize;
 use self::api_key::KeyVerb;
 use self::password::{DeletePasswordArgs, InviteArgs};
 use self::ssh_key::SshKeyVerb;
+use self::unbind::UnbindArgs;
 use crate::change::consent::Consent;
 use crate::connection::ClusterConnection;
 use crate::failure::{CommandOutput, Failure};
@@ -52,6 +54,8 @@ pub enum IdentityVerb {
     Invite(InviteArgs),
     /// Delete a user's password and end the sessions started with it.
     DeletePassword(DeletePasswordArgs),
+    /// Reset the binding of an account to its SSO identity, and end its SSO sessions.
+    Unbind(UnbindArgs),
     /// Manage API keys for HTTP clients.
     #[command(subcommand)]
     Key(KeyVerb),
@@ -146,6 +150,7 @@ impl Noun for IdentityVerb {
             Self::Rotate(args) => Effect::for_dry_run(args.consent.dry_run),
             Self::Invite(args) => Effect::for_dry_run(args.dry_run),
             Self::DeletePassword(args) => Effect::for_dry_run(args.consent.dry_run),
+            Self::Unbind(args) => Effect::for_dry_run(args.consent.dry_run),
             Self::Key(verb) => verb.effect(),
             Self::SshKey(verb) => verb.effect(),
         }
@@ -168,6 +173,7 @@ impl Noun for IdentityVerb {
             Self::Rotate(args) => issue::rotate(options, args, terminal),
             Self::Invite(args) => password::invite(options, args, terminal),
             Self::DeletePassword(args) => password::delete(options, args, terminal),
+            Self::Unbind(args) => unbind::unbind(options, args, terminal),
             Self::Key(verb) => verb.run(options, terminal),
             Self::SshKey(verb) => verb.run(options, terminal),
         }

@@ -1,4 +1,5 @@
-//! The credentials of users and integrations: invitations, password resets and deactivation.
+//! The credentials of users and integrations: invitations, password resets, SSO bindings and
+//! deactivation.
 
 use std::collections::BTreeSet;
 
@@ -9,7 +10,9 @@ use hyper::{Response, StatusCode};
 use proto::api::v1 as api;
 use proto::stored::v1 as stored;
 use proto::stored::v1::any_command::Command as Group;
-use proto::stored::v1::identity_command::{Command, DeletePassword, Invite, Reactivate, Revoke};
+use proto::stored::v1::identity_command::{
+    Command, DeletePassword, Invite, Reactivate, Revoke, UnbindSso,
+};
 use ring::digest::{SHA256, digest};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -51,6 +54,8 @@ struct Account {
     password_set_at: Option<Time>,
     /// Expiry of the latest unused invitation; null if there is none.
     invited_until: Option<Time>,
+    /// The only SSO identity that can sign in to the account; null if the account is not bound.
+    sso: Option<SsoBinding>,
     /// Number of current sessions.
     sessions: usize,
     /// Start of the latest current session.
@@ -60,6 +65,22 @@ struct Account {
     /// Number of SSH keys.
     ssh_keys: usize,
     api_keys: Vec<ApiKeyView>,
+}
+
+/// A user at the OpenID provider, to whom an account is bound.
+#[derive(Debug, Serialize, JsonSchema)]
+struct SsoBinding {
+    issuer: String,
+    /// The provider's permanent id for the user: the `sub` claim.
+    subject: String,
+    bound_at: Option<Time>,
+}
+
+impl From<stored::SsoBinding> for SsoBinding {
+    fn from(binding: stored::SsoBinding) -> Self {
+        let stored::SsoIdentity { issuer, subject } = binding.identity.unwrap_or_default();
+        Self { issuer, subject, bound_at: format_time(binding.bound_ms) }
+    }
 }
 
 impl From<api::IdentityRow> for Account {
@@ -76,6 +97,7 @@ impl From<api::IdentityRow> for Account {
             certificates: row.certificates.len(),
             ssh_keys: row.ssh_keys.len() - api_keys.len(),
             api_keys,
+            sso: row.sso_binding.map(SsoBinding::from),
             principal: row.principal,
         }
     }
@@ -101,7 +123,7 @@ struct CreatedInvitation {
     expires_at: Option<Time>,
 }
 
-/// A request to deactivate or reactivate an account.
+/// A request to deactivate, reactivate or unbind an account.
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 struct AccountChange {
@@ -138,6 +160,10 @@ pub(super) fn routes() -> Vec<Route> {
         Route::action("/v1/admin/accounts/{principal}/reactivate", reactivate)
             .calls("Administration/SteerIdentity")
             .with_docs("reactivateAccount", "Allow new credentials for a principal", ADMIN_ROLES)
+            .with_body::<AccountChange>(),
+        Route::action("/v1/admin/accounts/{principal}/unbind", unbind)
+            .calls("Administration/SteerIdentity")
+            .with_docs("unbindAccount", "Reset an SSO binding, and end its sessions", ADMIN_ROLES)
             .with_body::<AccountChange>(),
     ]
 }
@@ -212,6 +238,19 @@ async fn reactivate(
     context.submit_change(&idempotency, reason.into(), wrap(command)).await
 }
 
+async fn unbind(
+    context: RequestContext,
+    ResourceId(principal): ResourceId,
+    Change(idempotency, AccountChange { revision, reason }): Change<AccountChange>,
+) -> Result<Response<Body>, Problem> {
+    if context.query(api::GetPersonRequest {}).await?.vouched {
+        reject_own_account(&context, &principal).await?;
+    }
+    read_unchanged(&context, &idempotency, &principal, &revision).await?;
+    let command = Command::UnbindSso(UnbindSso { principal });
+    context.submit_change(&idempotency, reason.into(), wrap(command)).await
+}
+
 fn is_deactivated(row: &api::IdentityRow) -> bool {
     !row.unlisted && row.certificates.is_empty() && !row.reactivated
 }
@@ -219,7 +258,11 @@ fn is_deactivated(row: &api::IdentityRow) -> bool {
 /// Hashes an account's roles and credentials. The cluster's revision covers only certificates.
 fn revision_of(row: &api::IdentityRow) -> String {
     let keys: BTreeSet<_> = row.ssh_keys.iter().map(|key| &key.key).collect();
-    let state = json!([row.revision, row.roles, row.password_ms, row.invited_until_ms, keys]);
+    let mut state = json!([row.revision, row.roles, row.password_ms, row.invited_until_ms, keys]);
+    // Gateways of different releases must agree on an unbound account's revision.
+    if let Some(binding) = &row.sso_binding {
+        state = json!([state, binding.bound_ms]);
+    }
     HEXLOWER.encode(&digest(&SHA256, state.to_string().as_bytes()).as_ref()[..8])
 }
 
@@ -257,7 +300,10 @@ pub(super) async fn read_account(
         ..api::ListIdentitiesRequest::default()
     };
     let mut page = context.query(request).await?;
-    let row = page.identities.pop().filter(|row| !row.roles.is_empty() || row.revision > 0);
+    let exists = |row: &api::IdentityRow| {
+        !row.roles.is_empty() || row.revision > 0 || row.sso_binding.is_some()
+    };
+    let row = page.identities.pop().filter(exists);
     let row = row.ok_or_else(|| Problem::not_found(format!("account {principal:?} not found")))?;
     Ok((row, page.freshness.map_or_else(views::now_ms, |freshness| freshness.now_ms)))
 }

@@ -146,6 +146,39 @@ async fn oidc_session_renews_and_signs_out_at_provider() {
 }
 
 #[tokio::test]
+async fn provider_session_that_outlives_sign_out_is_not_reused() {
+    let gateway = Gateway::start().await;
+    let left = gateway.send("GET /seat/oidc/leave", "Cookie: qc_renewal=endless\r\n", "").await;
+    let is_marked = |(_, cookie): &(String, String)| cookie.starts_with("qc_oidc_left=1; ");
+    assert!(left.headers.iter().any(is_marked), "{:?}", left.headers);
+    let next = gateway.send("GET /seat/oidc", "Cookie: qc_oidc_left=1\r\n", "").await;
+    assert!(next.header("location").is_some_and(|to| to.starts_with("https://id.example/again")));
+}
+
+#[tokio::test]
+async fn binding_begins_with_password_or_invitation() {
+    let gateway = Gateway::start().await;
+    let from = format!("Origin: {OWN_ORIGIN}\r\n");
+    for (body, proof) in [
+        (json!({ "name": "viewer", "password": PASSWORD }), Some(secret("viewer"))),
+        (json!({ "invitation": "qi_abc" }), Some("qi_abc".to_owned())),
+        (json!({ "name": "viewer", "password": "wrong" }), None),
+        (json!({ "invitation": "qi_a./floor" }), None),
+        (json!({ "invitation": "" }), None),
+    ] {
+        let response = gateway.send("POST /seat/oidc/bind", &from, &body.to_string()).await;
+        let Some(proof) = proof else {
+            assert_eq!(response.status, 401, "{body}");
+            continue;
+        };
+        let cookie = response.header("set-cookie").expect("a cookie").replace("%5F", "_");
+        assert!(cookie.starts_with("qc_oidc=") && cookie.contains(&proof), "{cookie}");
+        let then = response.json().await["then"].to_string();
+        assert!(then.contains("https://id.example/again?"), "{then}");
+    }
+}
+
+#[tokio::test]
 async fn wallboard_key_opens_only_wallboard() {
     let gateway = Gateway::start().await;
     let from = format!("Origin: {OWN_ORIGIN}\r\n");

@@ -7,7 +7,7 @@
 //!                                                   the log: sign-in and new session ◀─┘
 //! ```
 
-mod hashing;
+pub(super) mod hashing;
 mod password_change;
 mod password_policy;
 mod provider;
@@ -178,7 +178,7 @@ impl<RT: AsyncRuntime> SignInService<RT> {
     fn invitation(&self, key: &PublicKey) -> Option<(api::Person, Invitation)> {
         let view = self.recorder.node.state().view();
         let (centre, now) = (view.centre(), self.recorder.sessions.now(view.centre()));
-        let stored = centre.invitation(key, now)?.clone();
+        let stored = centre.newest_invitation(key, now)?.clone();
         Some((user_profile(centre, &stored.principal, now, false), stored))
     }
 

@@ -1,4 +1,4 @@
-// API keys of integrations, and wallboard keys.
+// Service accounts, their API keys, and wallboard keys.
 
 import {FieldError} from '../../../components/dialog.js'
 import {field} from '../../../components/field.js'
@@ -12,9 +12,11 @@ import {formatDate} from '../../../core/format.js'
 import {t} from '../../../core/i18n.js'
 import {accountPath, loadAccount, loadAccounts} from '../accounts.js'
 import {canEdit, loadConfig} from '../config/model.js'
+import {reviewChanges} from '../config/review.js'
 import {shareableUrl, showSecret} from '../secret.js'
 import {callout, facts, inputValue, planOf} from '../section.js'
-import {addServiceAccount} from './service-account.js'
+import {keyOwners, serviceAccounts} from './model.js'
+import {editServiceAccount, serviceAccountTable} from './service-account.js'
 
 /** @typedef {import('../accounts.js').Account} Account */
 /** @typedef {import('../../../api-types.js').ApiKey & {account: Account}} Key */
@@ -162,39 +164,49 @@ function keyTable(kind, onRevoke) {
 /** @param {import('../section.js').SectionContext} context */
 export async function mount({page, signal, user}) {
   page.append(loadingState())
-  /** @type {Account[]} */
-  let accounts = []
+  let [config, accounts] = await Promise.all([loadConfig(), loadAccounts()])
+  const isEditable = canEdit(config, user, 'principal')
   const after = (/** @type {Promise<unknown>} */ change) => change.then(reload).catch(toastError)
   const api = keyTable('api', key => after(revokeKey(key)))
   const wallboard = keyTable('wallboard', key => after(revokeKey(key)))
+  const services = serviceAccountTable(
+    isEditable
+      ? {
+          onEdit: ({entry}) => after(editServiceAccount(config, signal, entry)),
+          onRemove({entry: {id}}) {
+            const edits = [{kind: /** @type {const} */ ('principal'), id, entry: null}]
+            after(reviewChanges({config, edits, subtitle: id, note: t('admin-remove-service-account-effect'), signal}))
+          },
+        }
+      : undefined,
+  )
 
-  async function reload() {
-    accounts = await loadAccounts()
+  function show() {
     const keys = accounts.flatMap(account => account.api_keys.map(key => ({...key, account})))
     api.rows = keys.filter(key => !isWallboard(key.account))
     wallboard.rows = keys.filter(key => isWallboard(key.account))
+    services.rows = serviceAccounts(config, accounts)
   }
 
-  /** Returns the accounts that may own a key, service accounts first. */
-  function owners() {
-    const rank = (/** @type {Account} */ {roles}) => (roles.includes('ingress') ? 0 : 1)
-    const isOwner = (/** @type {Account} */ {deactivated, roles}) =>
-      !deactivated && roles.some(role => role !== 'agent' && role !== 'wallboard')
-    return accounts.filter(isOwner).sort((a, b) => rank(a) - rank(b))
+  async function reload() {
+    ;[config, accounts] = await Promise.all([loadConfig(), loadAccounts()])
+    show()
   }
 
   async function addAccount() {
-    const id = await addServiceAccount(await loadConfig(), signal)
+    const id = await editServiceAccount(config, signal)
     if (!id) return
     await reload()
-    await createKey(owners(), id)
+    await createKey(keyOwners(config, accounts), id)
   }
 
-  const [config] = await Promise.all([loadConfig(), reload()])
-  const apiActions = [
-    canEdit(config, user, 'principal') && button(t('admin-add-service-account'), {onclick: () => after(addAccount())}),
-    button(t('admin-create-key'), {icon: 'plus', onclick: () => after(createKey(owners()))}),
-  ]
+  show()
+  const addAction =
+    isEditable && button(t('admin-add-service-account'), {icon: 'plus', onclick: () => after(addAccount())})
+  const apiAction = button(t('admin-create-key'), {
+    icon: 'plus',
+    onclick: () => after(createKey(keyOwners(config, accounts))),
+  })
   const wallboardAction = button(t('admin-create-wallboard-key'), {
     icon: 'plus',
     onclick: () => after(createKey(null)),
@@ -205,7 +217,16 @@ export async function mount({page, signal, user}) {
     class: 'admin-card',
   })
   page.replaceChildren(
-    card({...head('api'), actions: apiActions}, api),
+    card(
+      {
+        title: t('admin-service-accounts'),
+        subtitle: t('admin-service-accounts-hint'),
+        class: 'admin-card',
+        actions: addAction,
+      },
+      services,
+    ),
+    card({...head('api'), actions: apiAction}, api),
     card({...head('wallboard'), actions: wallboardAction}, wallboard),
   )
 }

@@ -1,4 +1,4 @@
-// Invitations, password resets, deactivation and reactivation, for one person or several.
+// Invitations, password resets, SSO bindings, deactivation and reactivation, for one person or several.
 
 import {openDialog} from '../../../components/dialog.js'
 import {confirmPlan} from '../../../components/plan-dialog.js'
@@ -16,7 +16,7 @@ import {statusOf} from './model.js'
 
 /** @typedef {import('./model.js').Person} Person */
 /** @typedef {import('../accounts.js').Account} Account */
-/** @typedef {'invite' | 'reset' | 'deactivate' | 'reactivate'} AccessAction */
+/** @typedef {'invite' | 'reset' | 'unbind' | 'deactivate' | 'reactivate'} AccessAction */
 /** @typedef {{person: Person, link: string}} Invitation */
 
 const TONES = /** @type {const} */ ({
@@ -41,9 +41,11 @@ export function statusBadge(account) {
  * @param {Person} person
  * @param {string} self The signed-in user's id.
  */
-export function appliesTo(action, {id, account}, self) {
+export function appliesTo(action, {id, account, agent, principal}, self) {
   if (account?.deactivated) return action === 'reactivate'
-  if (action === 'invite') return !account?.password_set_at
+  if (action === 'unbind') return id !== self && Boolean(account?.sso)
+  // Roles from SSO groups are no basis for a password.
+  if (action === 'invite') return Boolean(agent || principal?.roles?.length) && !account?.password_set_at
   if (action === 'reset') return id !== self && Boolean(account?.password_set_at)
   return action === 'deactivate' && id !== self
 }
@@ -71,7 +73,7 @@ function nameList(people) {
  */
 async function send(action, {id, account}, reason) {
   const {revision} = account ?? (await loadAccount(id))
-  if (action === 'deactivate' || action === 'reactivate') {
+  if (action !== 'invite' && action !== 'reset') {
     await change('POST', `${accountPath(id)}/${action}`, {revision, reason})
     return undefined
   }
@@ -127,7 +129,7 @@ export async function changeAccess(action, people, self) {
     targets = current.filter(person => appliesTo(action, person, self))
     const skipped = current.filter(person => !appliesTo(action, person, self))
     const sessions = targets.reduce((sum, {account}) => sum + (account?.sessions ?? 0), 0)
-    const endsSessions = action === 'reset' || action === 'deactivate'
+    const endsSessions = action !== 'invite' && action !== 'reactivate'
     const summary = facts([
       [t('admin-people-count', {count: targets.length}), nameList(targets) || '–'],
       [t('admin-account'), current.length === 1 ? statusBadge(current[0].account) : null],
@@ -135,8 +137,7 @@ export async function changeAccess(action, people, self) {
       [t('admin-open-sessions'), endsSessions ? String(sessions) : null],
     ])
     const effect = callout(t(`admin-${action}-effect`), endsSessions ? 'warn' : 'accent')
-    const hasPhone = action === 'deactivate' && targets.some(({agent}) => agent?.phone)
-    return planOf(summary, effect, hasPhone && callout(t('admin-deactivate-phone')))
+    return planOf(summary, effect)
   }
 
   /** @param {{reason: string}} input */

@@ -5,8 +5,9 @@ import {validate} from '../../../components/field.js'
 import {toastError} from '../../../components/toast.js'
 import {avatar, button, tabs} from '../../../components/widgets.js'
 import {h, patch} from '../../../core/dom.js'
-import {formatDateTime, formatRecent, joinParts} from '../../../core/format.js'
+import {formatDateTime, formatRecent, isolate, joinParts} from '../../../core/format.js'
 import {t} from '../../../core/i18n.js'
+import {changePin} from '../../../core/phone-pin.js'
 import {homeSiteOptions} from '../../../core/sites.js'
 import {hasRole} from '../../../core/store.js'
 import {historyOf} from '../audit/history.js'
@@ -45,7 +46,7 @@ import {profilePanel, rolesPanel} from './panels.js'
  */
 
 const ID_PATTERN = /^[a-z0-9][a-z0-9._-]*$/
-export const ACCESS_ACTIONS = /** @type {const} */ (['invite', 'reset', 'deactivate', 'reactivate'])
+export const ACCESS_ACTIONS = /** @type {const} */ (['invite', 'reset', 'unbind', 'deactivate', 'reactivate'])
 
 /**
  * @param {Person | undefined} person
@@ -76,6 +77,9 @@ function signInPanel(person, {user, onAccessChanged}) {
       onclick: () => changeAccess(action, [person], user.person).then(onAccessChanged),
     }),
   )
+  if (person.agent && !account?.deactivated) {
+    buttons.push(button(t('account-pin'), {onclick: () => changePin(person.id, person.name).catch(toastError)}))
+  }
   return h(
     'section',
     {class: 'stack'},
@@ -83,6 +87,8 @@ function signInPanel(person, {user, onAccessChanged}) {
       [t('admin-account'), statusBadge(account)],
       [t('admin-password-set'), when(account?.password_set_at)],
       [t('admin-invited-until'), when(account?.invited_until)],
+      [t('admin-sso-identity'), account?.sso && joinParts([isolate(account.sso.subject), account.sso.issuer])],
+      [t('admin-sso-bound'), when(account?.sso?.bound_at)],
       [t('admin-open-sessions'), String(account?.sessions ?? 0)],
     ]),
     hasRole('admin') && h('div', {class: 'row row--wrap'}, ...buttons),
@@ -106,7 +112,7 @@ export function openEditor(edition, options) {
     panels.access.prepend(signInPanel({...person, account}, options))
   }
   const kinds = /** @type {const} */ (['agent', 'principal'])
-  if (person && person.id !== user.person) {
+  if ((person?.agent || person?.principal) && person.id !== user.person) {
     const isRemovable = kinds.every(kind => !person[kind] || canEdit(config, user, kind))
     const remove = button(t('admin-remove-person'), {onclick: () => save(removalEdits([person]))})
     if (isRemovable) panels.access.append(h('div', {class: 'form-section admin-end'}, remove))

@@ -81,8 +81,11 @@ export function joinPeople(config, accounts) {
     people.set(id, {id, name: id, ...person, roles: all, principal})
   }
   for (const account of accounts) {
-    const person = people.get(account.principal)
+    const {principal: id} = account
+    const person = people.get(id)
     if (person) person.account = account
+    // This person's roles come from groups at the SSO provider.
+    else if (account.sso) people.set(id, {id, name: id, roles: [], account})
   }
   return [...people.values()]
 }
@@ -93,7 +96,7 @@ export function joinPeople(config, accounts) {
  */
 export function statusOf(account) {
   if (account?.deactivated) return 'deactivated'
-  if (account?.password_set_at || account?.sessions || account?.certificates) return 'active'
+  if (account?.password_set_at || account?.sso || account?.sessions || account?.certificates) return 'active'
   return account?.invited_until ? 'invited' : 'no-password'
 }
 

@@ -5,6 +5,7 @@
 //! over a TLS connection that terminates at this node.
 
 use acd::config::Provider;
+use acd::features::sign_in::binding::{SsoIdentity, SsoSubject};
 use acd::ids::PrincipalId;
 use acd::roles::Roles;
 use acd::scope::RoleLimit;
@@ -12,21 +13,22 @@ use data_encoding::BASE64URL_NOPAD;
 use hyper::StatusCode;
 use i18n::error_text;
 use proto::error_text::ErrorText;
-use serde_json::Value;
+use serde_json::{Map, Value};
 
 use super::GOOGLE_ISSUER;
 
 /// Tolerated clock skew when validating an ID token's timestamps, in seconds.
 const CLOCK_SKEW_S: f64 = 60.0;
 
-/// The identity and roles of a user, as asserted by the OpenID provider.
+/// The roles that a user's groups grant, and the scopes that restrict some of them.
+pub(super) type GroupGrant = (Roles, Vec<RoleLimit>);
+
+/// What the OpenID provider asserts about a user.
 #[derive(Debug, PartialEq)]
 pub(super) struct Claims {
-    pub principal: PrincipalId,
-    /// The roles granted by the user's groups.
-    pub roles: Roles,
-    /// The scopes that restrict some of the user's roles.
-    pub limits: Vec<RoleLimit>,
+    pub identity: SsoIdentity,
+    /// All claims that are not null, by name.
+    values: Map<String, Value>,
 }
 
 impl Claims {
@@ -72,53 +74,89 @@ impl Claims {
         if nonce.is_some() && is_by_address && !is_managed {
             return Err(error_text!("sso-google-account-unmanaged"));
         }
-        let person = Self::of(&claims, provider)?;
         if nonce.is_some() && has_group_overage(&claims, provider.groups.as_str()) {
             tracing::warn!(
-                principal = %person.principal,
+                subject = text("sub"),
                 "the ID token omits the user's groups because there are too many, so no roles are granted by \
                  group; have the provider send only the groups assigned to the application"
             );
         }
-        Ok(person)
+        Self::new(claims, provider)
     }
 
-    /// Parses a UserInfo response (section 5.3). Also returns whether it includes groups, which
-    /// some providers send only in ID tokens.
+    /// Parses a UserInfo response (section 5.3.2), which is JSON or a signed JWT.
     pub fn parse_user_info(
         status: StatusCode,
         body: &[u8],
         provider: &Provider,
-    ) -> Result<(Self, bool), ErrorText> {
+    ) -> Result<Self, ErrorText> {
         if status != StatusCode::OK {
             return Err(error_text!("sso-user-info-status", status));
         }
-        let claims: Value = serde_json::from_slice(body)
-            .map_err(|error| error_text!("sso-user-info-malformed", error))?;
-        let has_groups = claims.get(provider.groups.as_str()).is_some();
-        Ok((Self::of(&claims, provider)?, has_groups))
+        let claims = serde_json::from_slice(body).or_else(|error| {
+            let signed = str::from_utf8(body).ok().and_then(|token| decode(token.trim()));
+            signed.ok_or_else(|| error_text!("sso-user-info-malformed", error))
+        })?;
+        Self::new(claims, provider)
     }
 
-    fn of(claims: &Value, provider: &Provider) -> Result<Self, ErrorText> {
+    fn new(mut values: Map<String, Value>, provider: &Provider) -> Result<Self, ErrorText> {
+        values.retain(|_, value| !value.is_null());
+        let subject = values.get("sub").and_then(Value::as_str);
+        let subject = subject.and_then(|subject| SsoSubject::new(subject).ok());
+        let subject = subject.ok_or_else(|| missing_claim("sub"))?;
+        Ok(Self { identity: SsoIdentity { issuer: provider.issuer.clone(), subject }, values })
+    }
+
+    /// Returns whether the user name is present, and also the groups if they can grant roles.
+    pub fn is_complete(&self, provider: &Provider) -> bool {
+        self.values.contains_key(provider.person.as_str())
+            && (provider.roles.is_empty() || self.values.contains_key(provider.groups.as_str()))
+    }
+
+    /// Adds the claims that only `user_info` has. Fails if it describes another user.
+    pub fn merge(&mut self, user_info: Self) -> Result<(), ErrorText> {
+        if user_info.identity != self.identity {
+            return Err(error_text!("sso-user-info-subject"));
+        }
+        if !self.values.contains_key("email") {
+            // The flag must describe the address that is used.
+            self.values.remove("email_verified");
+        }
+        for (name, value) in user_info.values {
+            self.values.entry(name).or_insert(value);
+        }
+        Ok(())
+    }
+
+    /// Returns the principal that matches the user name.
+    pub fn principal(&self, provider: &Provider) -> Result<PrincipalId, ErrorText> {
         let person = provider.person.as_str();
-        let name = claims.get(person).and_then(Value::as_str);
-        let name =
-            name.ok_or_else(|| error_text!("sso-claim-missing", claim = format!("{person:?}")))?;
-        if person == "email" && claims.get("email_verified") == Some(&Value::Bool(false)) {
+        let name = self.values.get(person).and_then(Value::as_str);
+        let name = name.ok_or_else(|| missing_claim(person))?;
+        // Amazon Cognito's UserInfo has the flag as a string.
+        let is_false =
+            |flag: &Value| flag.as_bool() == Some(false) || flag.as_str() == Some("false");
+        if person == "email" && self.values.get("email_verified").is_some_and(is_false) {
             return Err(error_text!("sso-address-unverified", address = name));
         }
-        let groups = claim_strings(claims.get(provider.groups.as_str()));
-        Ok(Self {
-            principal: principal(name, provider)?,
-            roles: provider.roles_of(groups.iter().copied()),
-            limits: provider.limits_of(&groups),
-        })
+        principal(name, provider)
     }
+
+    /// Returns what the user's groups grant, or `None` if the claim is absent.
+    pub fn grant(&self, provider: &Provider) -> Option<GroupGrant> {
+        let groups = claim_strings(Some(self.values.get(provider.groups.as_str())?));
+        Some((provider.roles_of(groups.iter().copied()), provider.limits_of(&groups)))
+    }
+}
+
+fn missing_claim(name: &str) -> ErrorText {
+    error_text!("sso-claim-missing", claim = format!("{name:?}"))
 }
 
 /// Returns whether an ID token refers to the user's groups instead of listing them, as Entra ID
 /// does for more than 200 groups.
-fn has_group_overage(claims: &Value, groups_claim: &str) -> bool {
+fn has_group_overage(claims: &Map<String, Value>, groups_claim: &str) -> bool {
     let is_referenced =
         claims.get("_claim_names").is_some_and(|names| names.get(groups_claim).is_some());
     is_referenced || claims.get("hasgroups") == Some(&Value::Bool(true))
@@ -128,7 +166,7 @@ fn is_gmail(address: &str) -> bool {
     address.to_lowercase().ends_with("@gmail.com")
 }
 
-fn decode(id_token: &str) -> Option<Value> {
+fn decode(id_token: &str) -> Option<Map<String, Value>> {
     let mut parts = id_token.split('.');
     let (_, claims, _) = (parts.next()?, parts.next()?, parts.next()?);
     if parts.next().is_some() {
@@ -202,7 +240,7 @@ pub(super) mod tests {
     fn parse_with(overrides: &Value) -> Result<Claims, ErrorText> {
         let mut claims = json!({
             "iss": "https://id.example", "aud": "desk", "exp": NOW_MS / 1_000 + 60, "nonce": "n",
-            "preferred_username": "Olena@Example.com", "groups": ["leads", "canteen"],
+            "sub": "7", "preferred_username": "Olena@Example.com", "groups": ["leads", "canteen"],
         });
         for (name, value) in overrides.as_object().expect("claims") {
             claims[name] = value.clone();
@@ -213,22 +251,21 @@ pub(super) mod tests {
 
     #[test]
     fn token_yields_principal_and_group_roles() {
-        let olena = |roles| {
-            let (principal, limits) = (PrincipalId::new("olena").unwrap(), Vec::new());
-            Claims { principal, roles, limits }
+        let grant = |overrides: Value| {
+            let claims = parse_with(&overrides).expect("valid");
+            assert_eq!(claims.principal(&provider()).expect("a name").as_str(), "olena");
+            claims.grant(&provider())
         };
         let supervisor = Roles::of(&[Role::Supervisor]);
-        assert_eq!(parse_with(&json!({})), Ok(olena(supervisor)));
-        assert_eq!(parse_with(&json!({ "groups": "leads" })), Ok(olena(supervisor)));
-        assert_eq!(parse_with(&json!({ "groups": null })), Ok(olena(Roles::NONE)));
-        assert_eq!(
-            parse_with(&json!({ "aud": ["desk", "wiki"], "azp": "desk" })),
-            Ok(olena(supervisor))
-        );
+        let unlimited = Some((supervisor, Vec::new()));
+        assert_eq!(grant(json!({})), unlimited);
+        assert_eq!(grant(json!({ "groups": "leads" })), unlimited);
+        assert_eq!(grant(json!({ "groups": [] })), Some((Roles::NONE, Vec::new())));
+        assert_eq!(grant(json!({ "groups": null })), None);
+        assert_eq!(grant(json!({ "aud": ["desk", "wiki"], "azp": "desk" })), unlimited);
         let limits = vec![RoleLimit { roles: supervisor, scope: night() }];
-        let limited = Claims { limits, ..olena(supervisor) };
-        assert_eq!(parse_with(&json!({ "groups": ["night", "canteen"] })), Ok(limited));
-        assert_eq!(parse_with(&json!({ "groups": ["night", "leads"] })), Ok(olena(supervisor)));
+        assert_eq!(grant(json!({ "groups": ["night", "canteen"] })), Some((supervisor, limits)));
+        assert_eq!(grant(json!({ "groups": ["night", "leads"] })), unlimited);
     }
 
     #[test]
@@ -241,11 +278,14 @@ pub(super) mod tests {
             (json!({ "exp": NOW_MS / 1_000 - 61 }), "clocks"),
             (json!({ "exp": null }), "clocks"),
             (json!({ "nonce": "other" }), "another browser"),
+            (json!({ "sub": null }), "did not return the claim"),
+            (json!({ "sub": "" }), "did not return the claim"),
             (json!({ "preferred_username": null }), "did not return the claim"),
             (json!({ "preferred_username": "olena@example.net" }), "`domain`"),
             (json!({ "preferred_username": "Олена" }), "not a valid user name"),
         ] {
-            let refused = parse_with(&other).expect_err("refused");
+            let refused =
+                parse_with(&other).and_then(|it| it.principal(&provider())).expect_err("refused");
             assert!(refused.message.contains(message), "{other}: {refused}");
         }
         for token in ["", "a.b", "a.b.c", "e30.e30.c2ln.x.y"] {
@@ -264,7 +304,7 @@ pub(super) mod tests {
         {
             let claims = json!({
                 "iss": GOOGLE_ISSUER, "aud": "desk", "exp": NOW_MS / 1_000, "nonce": "n",
-                "email": email, "email_verified": true, "hd": company,
+                "sub": "7", "email": email, "email_verified": true, "hd": company,
             });
             let claims = BASE64URL_NOPAD.encode(claims.to_string().as_bytes());
             let read =
@@ -273,38 +313,47 @@ pub(super) mod tests {
         }
     }
 
+    fn user_info(body: &Value) -> Result<Claims, ErrorText> {
+        Claims::parse_user_info(StatusCode::OK, body.to_string().as_bytes(), &provider())
+    }
+
     #[test]
-    fn user_info_yields_principal_and_optional_groups() {
-        let read = |status, body: &Value| {
-            let body = body.to_string();
-            Claims::parse_user_info(status, body.as_bytes(), &provider())
-        };
+    fn user_info_of_same_subject_completes_token() {
+        let mut claims = parse_with(&json!({ "groups": null })).expect("valid");
+        assert!(!claims.is_complete(&provider()));
+        assert!(claims.is_complete(&Provider { roles: Vec::new(), ..provider() }));
+        let of = |subject| json!({ "sub": subject, "preferred_username": "x", "groups": ["noc"] });
+        assert!(claims.merge(user_info(&of("8")).expect("valid")).is_err());
+        claims.merge(user_info(&of("7")).expect("valid")).expect("the same user");
+        assert_eq!(claims.principal(&provider()).expect("a name").as_str(), "olena");
+        assert_eq!(claims.grant(&provider()), Some((Roles::of(&[Role::Operator]), Vec::new())));
+    }
+
+    #[test]
+    fn user_info_is_json_or_jwt_with_subject() {
         let olena = json!({ "sub": "7", "preferred_username": "olena" });
-        let (claims, has_groups) = read(StatusCode::OK, &olena).expect("good");
-        assert_eq!(
-            (claims.principal.as_str(), claims.roles, has_groups),
-            ("olena", Roles::NONE, false)
-        );
-        let lead = json!({ "preferred_username": "olena", "groups": ["leads"] });
-        let (claims, has_groups) = read(StatusCode::OK, &lead).expect("good");
-        assert_eq!((claims.roles, has_groups), (Roles::of(&[Role::Supervisor]), true));
-        assert!(read(StatusCode::UNAUTHORIZED, &olena).is_err());
-        assert!(read(StatusCode::OK, &json!({ "sub": "7" })).is_err());
+        let signed = format!("e30.{}.c2ln", BASE64URL_NOPAD.encode(olena.to_string().as_bytes()));
+        let read = |status| Claims::parse_user_info(status, signed.as_bytes(), &provider());
+        assert_eq!(read(StatusCode::OK), Ok(user_info(&olena).expect("valid")));
+        assert!(read(StatusCode::UNAUTHORIZED).is_err());
+        assert!(user_info(&json!({ "preferred_username": "olena" })).is_err());
     }
 
     #[test]
     fn unverified_email_is_rejected() {
         let by_mail = Provider { person: label("email"), ..provider() };
-        let read = |verified: Value| {
-            let claims = json!({
-                "iss": "https://id.example", "aud": "desk", "exp": NOW_MS / 1_000,
-                "email": "olena@example.com", "email_verified": verified,
-            });
-            let claims = BASE64URL_NOPAD.encode(claims.to_string().as_bytes());
-            Claims::parse_id_token(&format!("e30.{claims}."), &by_mail, None, NOW_MS)
-        };
-        assert!(read(json!(false)).is_err());
-        assert!(read(json!(true)).is_ok());
+        for (verified, is_valid) in
+            [(json!(false), false), (json!("false"), false), (json!(true), true)]
+        {
+            let address =
+                json!({ "sub": "7", "email": "olena@example.com", "email_verified": verified });
+            let in_token = parse_with(&address).expect("valid");
+            let mut merged = parse_with(&json!({ "email_verified": true })).expect("valid");
+            merged.merge(user_info(&address).expect("valid")).expect("the same user");
+            for claims in [in_token, merged] {
+                assert_eq!(claims.principal(&by_mail).is_ok(), is_valid, "{verified}");
+            }
+        }
     }
 
     #[test]

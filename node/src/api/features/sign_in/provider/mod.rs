@@ -13,16 +13,18 @@
 //! fetch, pin or rotate.
 //!
 //! - `begin_sign_in` returns the sign-in URL, to which the gateway redirects the browser.
-//! - `finish_sign_in` exchanges the browser's code for tokens, writes an IdP assertion to the log
-//!   ([`acd::assertion`]) and opens a session.
+//! - `finish_sign_in` exchanges the browser's code for tokens, finds the user's account, writes an
+//!   IdP assertion to the log ([`acd::assertion`]) and opens a session.
 //! - `renew_session` revalidates the user with the refresh token, at least once a minute. The
 //!   session ends if the provider denies access or the browser stops renewing. Users stay signed in
 //!   during a provider outage.
 //! - `sign_out` returns the provider's sign-out URL, since the computer may be shared.
 
+mod accounts;
 mod claims;
 mod endpoints;
 mod http;
+mod identify;
 mod tokens;
 mod tunnel;
 
@@ -56,7 +58,7 @@ use rustls::ClientConfig;
 use tokio::sync::mpsc;
 use tonic::{Code, Status, Streaming};
 
-use self::claims::Claims;
+use self::claims::GroupGrant;
 use self::endpoints::{Endpoints, with_query};
 use self::http::ProviderRequest;
 use self::tokens::{TokenError, Tokens};
@@ -83,6 +85,9 @@ const GOOGLE_ISSUER: &str = "https://accounts.google.com";
 /// Google issues further refresh tokens only on renewed consent (see "Using OAuth 2.0 for Web
 /// Server Applications", offline access).
 const REFRESH_TOKEN_PARAMS: [(&str, &str); 2] = [("access_type", "offline"), ("prompt", "consent")];
+/// [`REFRESH_TOKEN_PARAMS`] for a sign-in that must not reuse a session. Google lacks `prompt=login`.
+const GOOGLE_REAUTHENTICATION_PARAMS: [(&str, &str); 2] =
+    [("access_type", "offline"), ("prompt", "select_account consent")];
 
 /// This node's OpenID Connect client.
 pub(super) struct RelyingParty<RT: AsyncRuntime> {
@@ -161,6 +166,9 @@ impl<RT: AsyncRuntime> RelyingParty<RT> {
         context: &mut CallContext,
         begin: &Begin,
     ) -> Result<Said, Status> {
+        if begin.binds {
+            self.check_binding_supported()?;
+        }
         let CachedProvider { endpoints, .. } = self.discover(context).await?;
         Ok(Said::GoTo(authentication_url(&endpoints, &context.provider, begin)))
     }
@@ -180,14 +188,17 @@ impl<RT: AsyncRuntime> RelyingParty<RT> {
             ("code_verifier", finish.verifier.as_str()),
         ];
         let secret = finish.client_secret.as_deref();
-        let Tokens { id_token, refresh_token, .. } =
-            self.request_tokens(context, secret, &grant).await?;
-        let nonce = pkce_challenge(&finish.verifier);
-        let claims = self.claims(&context.provider, id_token.as_deref(), Some(&nonce));
-        let Claims { principal, roles, limits } = claims.map_err(errors::failed_precondition)?;
-        let refresh_token = refresh_token
+        let tokens = self.request_tokens(context, secret, &grant).await?;
+        let user = self.identify(context, &tokens, Some(&pkce_challenge(&finish.verifier))).await?;
+        let refresh_token = (tokens.refresh_token)
             .ok_or_else(|| errors::failed_precondition(error_text!("sso-no-refresh-token")))?;
-        let origin = describe_origin(&context.provider, Some(address), roles, &limits);
+        let provider = &context.provider;
+        let (roles, limits) = user.claims.grant(provider).unwrap_or((Roles::NONE, Vec::new()));
+        let origin = describe_origin(provider, Some(address), roles, &limits);
+        let principal = match &finish.proof {
+            Some(proof) => self.bind_by_proof(&user, proof, &origin).await?,
+            None => self.find_account(provider, &user, None, &origin).await?,
+        };
         self.record_assertion(&principal, roles, limits, queried_at).await?;
         let signed_in = Some(self.recorder.sign_in(principal, &origin, true).await?);
         Ok(Said::Admitted(Admitted { signed_in, refresh_token }))
@@ -228,41 +239,30 @@ impl<RT: AsyncRuntime> RelyingParty<RT> {
                 }
             },
         };
-        let ((roles, limits), next) = match answer {
-            Some(Tokens { id_token, access_token, refresh_token }) => {
-                let (claims, has_groups) = match id_token.as_deref() {
-                    // A refresh response need not include an ID token (OpenID Connect Core 1.0,
-                    // section 12.2).
-                    None => self.user_info(context, access_token.as_deref()).await?,
-                    id_token => {
-                        let claims = self.claims(&context.provider, id_token, None);
-                        (claims.map_err(errors::unavailable)?, true)
-                    }
-                };
-                let Claims { principal, roles, limits } = claims;
-                if principal != session.principal {
-                    let why = error_text!("sso-user-changed", principal);
-                    return Err(self.end_denied_session(&session, why).await);
+        let confirmed = async {
+            let grant = match &answer {
+                Some(tokens) => {
+                    self.current_grant(context, &session, tokens, before.as_ref()).await?
                 }
-                let retained = before.clone().filter(|_| !has_groups);
-                (retained.unwrap_or((roles, limits)), refresh_token)
+                None => {
+                    let down = || errors::unavailable(error_text!("sso-provider-unavailable"));
+                    Some(before.clone().ok_or_else(down)?)
+                }
+            };
+            if let Some((roles, limits)) = grant.clone() {
+                self.record_assertion(&session.principal, roles, limits, queried_at).await?;
             }
-            None => {
-                let down = || errors::unavailable(error_text!("sso-provider-unavailable"));
-                (before.clone().ok_or_else(down)?, None)
-            }
+            Ok::<_, Status>(grant)
         };
-        let has_changed = before
-            .is_none_or(|(previous_roles, within)| previous_roles != roles || within != limits);
-        let origin = describe_origin(&context.provider, None, roles, &limits);
-        match self.record_assertion(&session.principal, roles, limits, queried_at).await {
+        let grant = match confirmed.await {
             Err(refused) if refused.code() == Code::FailedPrecondition => {
                 return Err(self.end_denied_session(&session, errors::text_of(&refused)).await);
             }
-            vouched => vouched?,
-        }
-        if has_changed {
+            confirmed => confirmed?,
+        };
+        if let Some((roles, limits)) = grant.filter(|grant| before.as_ref() != Some(grant)) {
             // Record the change, so that the audit log shows who had which roles when.
+            let origin = describe_origin(&context.provider, None, roles, &limits);
             let origin = Label::new(&origin).map_err(errors::internal)?;
             let signs_in = OperationsCommand::SignIn { way: origin, session: None }.into();
             self.recorder.submit(&Submission::new(session.principal.clone(), signs_in)).await?;
@@ -271,8 +271,32 @@ impl<RT: AsyncRuntime> RelyingParty<RT> {
         let person = user_profile(view.centre(), &session.principal, session.expires, true);
         Ok(Said::Admitted(Admitted {
             signed_in: Some(SignedIn { secret, person: Some(person) }),
-            refresh_token: next.unwrap_or(refresh_token),
+            refresh_token: answer.and_then(|tokens| tokens.refresh_token).unwrap_or(refresh_token),
         }))
+    }
+
+    /// Checks that refreshed `tokens` belong to the session's account, and returns what the user's
+    /// groups grant. Returns `None` if the roles from `before` cannot be confirmed now: they then
+    /// last until their assertion expires, so that one failed request signs nobody out.
+    async fn current_grant(
+        &self,
+        context: &mut CallContext,
+        session: &SignInSession,
+        tokens: &Tokens,
+        before: Option<&GroupGrant>,
+    ) -> Result<Option<GroupGrant>, Status> {
+        let user = self.identify(context, tokens, None).await?;
+        let provider = &context.provider;
+        self.find_account(provider, &user, Some(&session.principal), provider.name.as_str())
+            .await?;
+        let had_roles = before.is_some_and(|(roles, _)| !roles.is_empty());
+        Ok(match user.claims.grant(provider) {
+            Some(grant) => Some(grant),
+            None if had_roles && user.user_info_error.is_some() => None,
+            // Some providers send groups only in ID tokens.
+            None if had_roles && tokens.id_token.is_none() => before.cloned(),
+            None => Some((Roles::NONE, Vec::new())),
+        })
     }
 
     async fn sign_out(&self, context: &mut CallContext, leave: &Leave) -> Result<Said, Status> {
@@ -294,16 +318,6 @@ impl<RT: AsyncRuntime> RelyingParty<RT> {
 
     fn now(&self) -> LogTime {
         self.recorder.sessions.now(self.recorder.node.state().view().centre())
-    }
-
-    fn claims(
-        &self,
-        provider: &Provider,
-        id_token: Option<&str>,
-        nonce: Option<&str>,
-    ) -> Result<Claims, ErrorText> {
-        let id_token = id_token.ok_or_else(|| error_text!("sso-no-id-token"))?;
-        Claims::parse_id_token(id_token, provider, nonce, self.recorder.sessions.wall().now_ms())
     }
 
     /// Writes an IdP assertion to the log. Its validity is counted from `queried_at`, the time at
@@ -382,23 +396,6 @@ impl<RT: AsyncRuntime> RelyingParty<RT> {
         Tokens::parse_response(status, &body)
     }
 
-    /// Fetches a user's claims with their access token. Also returns whether the claims include
-    /// groups.
-    async fn user_info(
-        &self,
-        context: &mut CallContext,
-        access_token: Option<&str>,
-    ) -> Result<(Claims, bool), TokenError> {
-        let CachedProvider { tls, endpoints, .. } = self.discover(context).await?;
-        let (Some(to), Some(access_token)) = (&endpoints.userinfo_endpoint, access_token) else {
-            return Err(TokenError::Inconclusive(error_text!("sso-no-identity")));
-        };
-        let authorization = Some(format!("Bearer {access_token}"));
-        let request = ProviderRequest { to, form: None, authorization };
-        let (status, body) = request_with_timeout::<RT>(&mut context.tunnel, tls, request).await?;
-        Claims::parse_user_info(status, &body, &context.provider).map_err(TokenError::Inconclusive)
-    }
-
     /// Returns the provider's endpoints, fetching them if they are not cached.
     async fn discover(
         &self,
@@ -474,8 +471,12 @@ fn authentication_url(endpoints: &Endpoints, provider: &Provider, begin: &Begin)
         ("code_challenge", challenge.as_str()),
         ("code_challenge_method", "S256"),
     ];
-    if endpoints.issuer == GOOGLE_ISSUER {
-        query.extend(REFRESH_TOKEN_PARAMS);
+    // At a shared desk, the provider's session may still be the previous user's.
+    match (endpoints.issuer == GOOGLE_ISSUER, begin.binds || begin.reauthenticate) {
+        (true, true) => query.extend(GOOGLE_REAUTHENTICATION_PARAMS),
+        (true, false) => query.extend(REFRESH_TOKEN_PARAMS),
+        (false, true) => query.push(("prompt", "login")),
+        (false, false) => {}
     }
     with_query(&endpoints.authorization_endpoint, &query)
 }
@@ -523,6 +524,8 @@ mod tests {
             redirect_uri: "https://desk.example/back".to_owned(),
             state: "state".to_owned(),
             verifier: "verifier".to_owned(),
+            binds: false,
+            reauthenticate: false,
         };
         for (issuer, is_google) in [(GOOGLE_ISSUER, true), ("https://id.example", false)] {
             let endpoints = Endpoints {
@@ -538,6 +541,12 @@ mod tests {
             assert!(address.starts_with(&prefix), "{address}");
             let requests_offline_access = address.ends_with("&access_type=offline&prompt=consent");
             assert_eq!(requests_offline_access, is_google, "{address}");
+            let prompt =
+                if is_google { "&prompt=select_account%20consent" } else { "&prompt=login" };
+            for binds in [true, false] {
+                let begin = Begin { binds, reauthenticate: !binds, ..begin.clone() };
+                assert!(authentication_url(&endpoints, &provider(), &begin).ends_with(prompt));
+            }
         }
     }
 }

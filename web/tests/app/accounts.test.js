@@ -1,0 +1,34 @@
+import './environment.js'
+import assert from 'node:assert/strict'
+import {test} from 'node:test'
+import {keyOwners, serviceAccounts} from '../../app/screens/admin/keys/model.js'
+import {joinPeople, statusOf} from '../../app/screens/admin/people/model.js'
+
+const principals = [
+  {id: 'bi', roles: ['viewer']},
+  {id: 'crm', roles: ['ingress']},
+  {id: 'gateway-main', roles: ['gateway', 'ingress']},
+  {id: 'root', roles: ['admin']},
+  {id: 'wallboards', roles: ['wallboard']},
+]
+const config = {agents: [], principals: principals.map(entry => ({entry}))}
+const credentials = {bi: {api_keys: [{}]}, root: {api_keys: [{}], password_set_at: 'x'}}
+const accounts = [
+  ...principals.map(({id, roles}) => ({principal: id, roles, api_keys: [], ...credentials[id]})),
+  {principal: 'vira', roles: ['supervisor'], api_keys: [], sso: {subject: '7'}},
+]
+
+test('service accounts are listed with or without a key, but gateways and people are not', () => {
+  const ids = serviceAccounts(config, accounts).map(({entry}) => entry.id)
+  assert.deepEqual(ids, ['bi', 'crm', 'wallboards'])
+})
+
+test('gateways and users with only group roles cannot own a key', () => {
+  const ids = keyOwners(config, accounts).map(({principal}) => principal)
+  assert.deepEqual(ids, ['crm', 'bi', 'root'])
+})
+
+test('a user with only group roles is listed among the people', () => {
+  const vira = joinPeople(config, accounts).find(({id}) => id === 'vira')
+  assert.equal(statusOf(vira.account), 'active')
+})
