@@ -48,6 +48,8 @@ const RESPONSE_BYTES_MAX: usize = 32 << 10;
 /// How long a new contact waits for the queues' CRM settings to be loaded, just after the gateway
 /// has started. The contact then proceeds without a CRM lookup.
 const RULES_TIMEOUT: Duration = Duration::from_millis(300);
+/// How long the queues' CRM settings wait for the cluster's lookup secret. Below [`RULES_TIMEOUT`].
+const SECRET_WAIT: Duration = Duration::from_millis(150);
 /// Minimum interval between log warnings about failed CRM lookups, since an unreachable CRM fails
 /// for every contact.
 const WARNING_INTERVAL: Duration = Duration::from_secs(10);
@@ -136,10 +138,14 @@ impl Crm {
                 self.feature_level.store(rules.version, Ordering::Relaxed);
                 self.numbers.centre.update(rules.numbers, rules.allowed_prefixes);
                 let mut all = rules.cards.iter().filter_map(|card| card.rules.as_ref());
-                if all.any(|rules| rules.look_up.is_some()) {
+                let has_lookups = all.any(|rules| rules.look_up.is_some());
+                // A cluster whose CA key is offline never provides the secret.
+                let is_late =
+                    has_lookups && timeout(SECRET_WAIT, self.signer.refresh(client)).await.is_err();
+                self.update_rules(rules.cards);
+                if is_late {
                     self.signer.refresh(client).await;
                 }
-                self.update_rules(rules.cards);
             }
             // Keep the cached rules.
             Err(ClientError::Unavailable { .. } | ClientError::Unknown { .. }) => {}

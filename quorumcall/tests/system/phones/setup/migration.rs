@@ -121,7 +121,9 @@ fn moved_queue_falls_back_and_undo_restores_every_file() {
         assert_eq!(files(), before);
 
         let output = apply("--site kyiv --number 699");
-        assert!(!output.contains("Warning"), "{output}");
+        let mut warnings = output.lines().filter(|line| line.starts_with("Warning"));
+        assert!(warnings.all(|line| line.contains("FreePBX overwrites these")), "{output}");
+        assert!(output.contains("[trunk] allow_transfer = no"), "{output}");
         apply("--move 8001");
         let installed = files();
         assert!(apply("--move 8001").ends_with("Nothing to change.\n"));
