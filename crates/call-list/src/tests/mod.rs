@@ -139,7 +139,8 @@ fn empty_files_and_unknown_columns_are_rejected() {
 
 #[test]
 fn reserved_and_repeated_headings_are_renamed() {
-    let list = read("Номер,Телефон,to,campaign,result,Згода,consent,Client ID\n1,0671234567");
+    let list =
+        read("Номер,Телефон,to,campaign,result,Згода,consent,Client ID\n1,0671234567,,,,form,form");
     let expected = "Номер list_to list_campaign list_result consent consent_2 customer";
     assert_eq!(list.parts[0].columns.join(" "), expected);
 }
@@ -163,7 +164,7 @@ fn workbook_needs_exactly_one_visible_list() -> Result<(), rust_xlsxwriter::Xlsx
     sheet
         .write_row(3, 1, [380_671_234_567.0, 0.1 + 0.2])?
         .write_with_format(3, 3, 46_419, &date)?;
-    sheet.write(5, 1, 671_234_568)?;
+    sheet.write(5, 1, 671_234_568)?.write_with_format(5, 3, 46_419, &date)?;
     let list = read(book.save_to_buffer()?);
     assert_eq!(content(&list), "Debt/consent; +380671234567 0.3/01.02.2027");
     assert_eq!(problems(&list.report), [(6, ProblemKind::LostPrefix)]);
