@@ -2,6 +2,7 @@
  * One WebRTC connection to Asterisk. ICE and DTLS complete while the leg rings, so answering takes one request. The
  * leg reports `connected` only after that handshake, which proves that the media path works in both directions.
  */
+import {recall} from '../../kept.js'
 import {askAt, isOpen} from '../../link.js'
 import {routeOutput} from './devices.js'
 import {gatherCandidates} from './ice.js'
@@ -34,6 +35,9 @@ export class Leg {
     this.gateway = gateway
     this.onChange = onChange
     this.isAnswered = invite.auto_answer
+    // After a reload, the audio connects before the workspace has loaded.
+    const {contact, token} = invite
+    if (contact && token !== null) this.isMuted = recall({contact, token}).isMutedLocally === true
   }
 
   /** Whether the leg belongs to one of the agent's own contacts. */

@@ -19,9 +19,13 @@ async function resume() {
   const loading = Promise.all([
     import('./registration.js'),
     import('./until.js'),
+    import('./selection.js'),
+    import('../../kept.js'),
     ...MODULES.map(name => import(`./${name}.js`)),
   ])
-  const [{startRegistration}, {until}] = await loading
+  const [{startRegistration}, {until}, {softphoneAgent}, {keepFor}] = await loading
+  // The call's leg reads its mute from the agent's saved state.
+  keepFor(softphoneAgent() ?? '')
   const registration = startRegistration()
   await until(registration.phone, ({legs}) => legs.some(leg => leg.hasAudio), HEAD_START_MS)
   return registration

@@ -6,6 +6,7 @@ import {setHeadsetCall} from '../../app/softphone/headset.js'
 import {gatherCandidates} from '../../app/softphone/ice.js'
 import {microphone} from '../../app/softphone/microphone.js'
 import {Registration} from '../../app/softphone/registration.js'
+import {forgetOthers, remember} from '../../kept.js'
 import {settle} from '../browser.js'
 import {browser, emit} from './softphone-browser.js'
 
@@ -75,6 +76,13 @@ test('a ringing leg is silent and unconnected until it is answered', async () =>
   registration.phone.state.legs[0].answer()
   await assertSent('kyiv connected')
   assert.equal(peer.track.enabled, true)
+})
+
+test('a leg of a locally muted call is silent without the workspace', async () => {
+  remember({contact: 'c-1', token: 7}, {isMutedLocally: true})
+  const peer = await startCall()
+  forgetOthers([])
+  assert.equal(peer.track.enabled, false)
 })
 
 test('an answered leg without a media path is rejected', async () => {
