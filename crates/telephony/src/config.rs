@@ -49,7 +49,7 @@ pub struct ConnectorConfig {
     pub flows: BTreeMap<String, Destination>,
     /// Maps DTMF codes to break reasons. An agent dials the code to select the reason for a break.
     pub breaks: BTreeMap<String, String>,
-    /// The secret used to sign CRM lookup requests, or `None` to leave them unsigned.
+    /// The secret that signs CRM lookups, or `None` to use the cluster's.
     pub lookup_secret: Option<Secret>,
     /// Receives the state of the PBX, its trunks and the CRMs.
     pub services: ServiceRegistry,

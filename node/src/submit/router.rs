@@ -17,6 +17,7 @@ use tokio::sync::mpsc;
 use super::answer::{Answer, COMMAND_DEADLINE, ReplyTo};
 use super::arrivals::ArrivalChecks;
 use super::auth_origin::describe_auth_origin;
+use super::dtmf::DtmfRelay;
 use super::forward::Forwarder;
 use super::inbox::{Inbox, InboxFull, ShedClass, Submitted};
 use super::stats::{Origin, SubmitStats};
@@ -37,6 +38,7 @@ pub struct CommandRouter<RT: AsyncRuntime> {
     probes: PeerProbes,
     arrivals: ArrivalChecks,
     stats: Arc<SubmitStats>,
+    dtmf: Arc<DtmfRelay<RT>>,
 }
 
 impl<RT: AsyncRuntime> Clone for CommandRouter<RT> {
@@ -49,6 +51,7 @@ impl<RT: AsyncRuntime> Clone for CommandRouter<RT> {
             probes: self.probes.clone(),
             arrivals: self.arrivals.clone(),
             stats: self.stats.clone(),
+            dtmf: self.dtmf.clone(),
         }
     }
 }
@@ -68,11 +71,17 @@ impl<RT: AsyncRuntime> CommandRouter<RT> {
         inbox: Arc<Inbox>,
         forwarder: Forwarder,
         probes: PeerProbes,
+        dtmf: Arc<DtmfRelay<RT>>,
     ) -> Self {
         // Share the inbox's clock, so that one reading serves both.
         let stats = Arc::new(SubmitStats::new(inbox.clock().clone()));
         let arrivals = ArrivalChecks::new(state.clone());
-        Self { raft, state, inbox, forwarder, probes, arrivals, stats }
+        Self { raft, state, inbox, forwarder, probes, arrivals, stats, dtmf }
+    }
+
+    /// Returns the relay that keeps keypad digits out of the log.
+    pub fn dtmf(&self) -> &Arc<DtmfRelay<RT>> {
+        &self.dtmf
     }
 
     /// Returns the metrics for commands received by this node.
@@ -176,7 +185,8 @@ impl<RT: AsyncRuntime> CommandRouter<RT> {
         reply_to.answer(response);
     }
 
-    fn enqueue_in_inbox(&self, submitted: Submitted, arrived_at: Duration) {
+    fn enqueue_in_inbox(&self, mut submitted: Submitted, arrived_at: Duration) {
+        self.dtmf.conceal(&mut submitted.submission, || self.state.view().centre().version());
         if self.is_halted() {
             submitted.reply_to.answer(Answer::unavailable("this node has stopped", None));
         } else if let Err((refused, why)) = self.inbox.push(submitted, arrived_at) {

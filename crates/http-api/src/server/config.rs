@@ -24,7 +24,7 @@ pub struct HttpConfig {
     /// The web app's origins and cookie domain, or `None` if the web app for agents and supervisors
     /// is disabled.
     pub pages: Option<WebAppConfig>,
-    /// The secret that signs CRM lookups, or `None` to leave them unsigned.
+    /// The secret that signs CRM lookups, or `None` to use the cluster's.
     pub lookup_secret: Option<Secret>,
     /// The telephone numbering plan of this gateway's site, used to normalise customers' numbers.
     pub numbers: NumberPlan,

@@ -290,7 +290,8 @@ impl Connector {
 
     // -- Calls ------------------------------------------------------------------------------------------
 
-    fn add_call(&mut self, call: Call) {
+    fn add_call(&mut self, mut call: Call) {
+        call.inherit_pause(self.calls.values());
         let contact = call.contact().to_owned();
         self.calls.insert(contact.clone(), call);
         self.with_call(&contact, |_| {});

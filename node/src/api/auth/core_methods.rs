@@ -254,6 +254,7 @@ pub(crate) const METHODS: &[Method] = &[
     Method::new("/quorumcall.peer.v1.Peer/Probe", Nodes, Irrelevant),
     Method::new("/quorumcall.peer.v1.Peer/RelayServiceReport", Nodes, Irrelevant),
     Method::new("/quorumcall.peer.v1.Peer/Renew", Nodes, Irrelevant),
+    Method::new("/quorumcall.peer.v1.Peer/ReadDtmf", Nodes, Irrelevant),
 ];
 
 /// Checks that a caller is still authorised for a stream that it opened with this method.
