@@ -128,6 +128,7 @@ const SECTIONS: &[Section] = &[
             "events-gone";
             "unavailable";
             "query-timeout";
+            "export-incomplete";
             "outcome-unknown";
             "node-failed";
         },

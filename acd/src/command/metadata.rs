@@ -628,6 +628,7 @@ fn certificate_metadata(command: &IdentityCommand) -> CommandMetadata<'_> {
         | I::DeleteSshKey { .. }
         | I::Invite { .. }
         | I::DeletePassword { .. }
+        | I::UnbindSso { .. }
         | I::Vouch { .. } => dispatch::misrouted(),
     }
 }

@@ -190,7 +190,7 @@ pub async fn tolerance_advice(client: &Client) -> Option<String> {
     (sites.len() > 1 && !why.is_empty()).then(|| i18n::localise_received(&why).into_owned())
 }
 
-/// Invites the first administrator, unless they have set a password.
+/// Invites the first administrator, unless they have set a password or bound an SSO identity.
 pub async fn invite_admin(dir: &mut SiteDirectory) -> Result<Option<Invitation>, Failure> {
     if dir.settings.stage == SetupStage::Complete {
         return Ok(None);
@@ -202,7 +202,8 @@ pub async fn invite_admin(dir: &mut SiteDirectory) -> Result<Option<Invitation>,
         principal: Some(principal.to_string()),
         ..api::ListIdentitiesRequest::default()
     };
-    if client.identities(query).await?.identities.iter().any(|row| row.password_ms.is_some()) {
+    let rows = client.identities(query).await?.identities;
+    if rows.iter().any(|row| row.password_ms.is_some() || row.sso_binding.is_some()) {
         dir.set_stage(SetupStage::Complete)?;
         return Ok(None);
     }

@@ -19,6 +19,7 @@ mod console;
 mod continuity;
 mod country_codes;
 mod credentials;
+mod customer_export;
 mod demo;
 mod deploy;
 mod drain;

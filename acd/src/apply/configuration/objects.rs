@@ -419,9 +419,13 @@ impl Centre {
                 check_revision(id.as_str(), expected, Some(self.principals.get(slot).revision))?;
                 self.check_admin_remains(id, roles)?;
                 let principal = self.principals.get_mut(slot);
+                let had_roles = !principal.roles.is_empty();
                 principal.roles = roles;
                 principal.site = site;
                 principal.revision.0 += 1;
+                if had_roles && self.supports_level(crate::level::ACCOUNT_BINDING) {
+                    self.invalidate_if_roleless(id);
+                }
                 Ok(slot)
             }
             None => {

@@ -483,7 +483,10 @@ impl Model {
         }
         let revision = old.unwrap_or(0) + 1;
         let scope = self.principals.get(&id).and_then(|existing| existing.scope.clone());
-        self.principals.insert(id.clone(), Principal { roles, site, revision, scope });
+        let before = self.principals.insert(id.clone(), Principal { roles, site, revision, scope });
+        if self.feature_level >= 7 && before.is_some_and(|before| !before.roles.is_empty()) {
+            self.prune_if_roleless(&id);
+        }
         self.emit_revised(ObjectKind::Principal, id.as_str(), revision)
     }
 

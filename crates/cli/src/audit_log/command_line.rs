@@ -344,6 +344,7 @@ fn build_line(command: &Command) -> Option<CommandLine> {
         | Command::Site(S::CancelDrain { .. } | S::Return { .. })
         | Command::Config(C::ReopenQueue { .. } | C::EndMove { .. } | C::DeleteWebhook { .. })
         | Command::Identity(I::DeletePassword { .. } | I::Revoke { serial: None, .. })
+        | Command::Identity(I::UnbindSso { .. })
         | Command::Announcement(AnnouncementCommand::Withdraw { .. })
         | Command::Campaign(CampaignCommand::SetStatus { .. } | CampaignCommand::Delete { .. })
         | Command::Conversation(ConversationCommand::DeleteInbox { .. })

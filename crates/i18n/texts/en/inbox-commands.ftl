@@ -43,7 +43,6 @@ help-inbox-list = List the inboxes with their readers, conversations and unsent 
 help-inbox-name = Inbox name, as shown by `inbox list`
 help-message = Read and search the messages of chats, e-mails and messengers
 help-message-agent = Only messages written while this agent handled their contact
-help-message-last = Maximum number of messages to show, keeping the most recent
 help-message-list = Print a contact's transcript
 help-message-queue = Only messages written while their contact was in this queue
 help-message-search = Find messages by text, newest first

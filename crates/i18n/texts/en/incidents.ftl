@@ -106,7 +106,6 @@ incident-none-found = there are no incidents
 
 help-incident = Review outages and service-level breaches, and write post-mortems
 help-incident-id = Incident number, or `last` for the incident that started last
-help-incident-last = Maximum number of incidents to show, keeping the most recent
 help-incident-list = List incidents, newest first
 help-incident-note = Append a note to an open or resolved incident
 help-incident-note-text = The note: up to 2,000 bytes. It cannot be changed or erased, so do not name customers

@@ -24,6 +24,7 @@ use super::monitoring::PendingMonitorRequest;
 use crate::api::auth::admission::check_admission;
 use crate::api::auth::api_keys::is_allowed_for_api_key;
 use crate::api::auth::visibility::VisibleScope;
+use crate::api::common::audit_reason::check_contact_reason;
 use crate::api::common::intake::{
     Intake, admin_submission, authenticated_caller, caller, refused, rejection_response,
 };
@@ -81,6 +82,7 @@ impl<RT: AsyncRuntime> AdministrationService<RT> {
         }
         match self.build_submission(&caller, request, reason, command) {
             Ok(submission) => {
+                check_contact_reason(self.state.view().centre(), &submission)?;
                 if let Err(why) = self.prepare(&submission).await {
                     tracing::warn!(caller = %caller.principal, %why, "administrative request rejected");
                     return Ok(rejection_response(&why));

@@ -381,6 +381,15 @@ fn keys_webhooks_and_erasure_take_effect() {
     page.click("button", "Revoke <u>Shop</u>");
     confirm(&page, &["stops working at once"]);
     assert_eq!(status(), 401);
+    page.click("button", "Edit shop");
+    page.click("checkbox", "Viewer");
+    page.click("button", "Review changes");
+    confirm(&page, &["shop"]);
+    page.find("button", "Remove shop");
+    page.screenshot("service-accounts");
+    page.click("button", "Remove shop");
+    confirm(&page, &["keys and certificates stop working"]);
+    assert!(!centre.world.must_run(&["config", "export"]).contains(r#"id = "shop""#));
     page.click("button", "Create wallboard key");
     page.fill("textbox", "Name", "Lobby");
     confirm(&page, &["no customer data"]);
