@@ -310,5 +310,3 @@ pub const PHONE_ACCESS: u32 = 7;
 /// The feature level from which a recording's pause survives transfers, and keypad digits are not
 /// stored in readable form.
 pub const CALL_PRIVACY: u32 = 7;
-/// The feature level from which an erasure also removes a customer's pending files.
-pub const COMPLETE_ERASURE: u32 = 7;

@@ -3,3 +3,9 @@
 upgrade-changes = These defaults change:
 upgrade-change-outbound-gate = Calls to premium-rate and impossible numbers are rejected, and the do-not-call list also applies to transfers and consultations.
 upgrade-change-incomplete-numbers = If the centre has no country, numbers of 7 or 8 digits must be written with + and the country code.
+upgrade-change-campaign-limits = Campaigns call a number at most 3 times a day, and offer an opt-out key after an abandoned call.
+upgrade-change-campaign-previews = Pausing a campaign withdraws its open previews, and a customer who has called back and been served is not dialled again.
+upgrade-change-revoked-agents = Deactivated agents are logged out, and losing the last role ends all sessions and credentials.
+upgrade-change-hot-desking = Logging in at another person's phone needs a PIN. Agents have none until they or an administrator set one.
+upgrade-change-sign-in = Single sign-on binds each account to its identity at the provider, and only the newest invitation works.
+upgrade-change-call-privacy = A recording's pause applies to the next agent, a mute lasts through a hold, and keypad digits are not stored.

@@ -134,7 +134,9 @@ impl Arrival {
             let value = match name == CALLBACK_ATTRIBUTE {
                 true => numbers.callback_number(&value).unwrap_or(value),
                 // Attributes are stored, and the dial plan may have read this value from the keypad.
-                false if ivr::is_payment_card(&value) => format!("****{}", &value[value.len() - 4..]),
+                false if ivr::is_payment_card(&value) => {
+                    format!("****{}", &value[value.len() - 4..])
+                }
                 false => value,
             };
             let with_it = bytes + name.len() + value.len() + 8;

@@ -45,7 +45,16 @@ fn changed_defaults(level: u32) -> Vec<&'static str> {
     if level != acd::level::OUTBOUND_GATE {
         return Vec::new();
     }
-    vec![tr!("upgrade-change-outbound-gate"), tr!("upgrade-change-incomplete-numbers")]
+    vec![
+        tr!("upgrade-change-outbound-gate"),
+        tr!("upgrade-change-incomplete-numbers"),
+        tr!("upgrade-change-campaign-limits"),
+        tr!("upgrade-change-campaign-previews"),
+        tr!("upgrade-change-revoked-agents"),
+        tr!("upgrade-change-hot-desking"),
+        tr!("upgrade-change-sign-in"),
+        tr!("upgrade-change-call-privacy"),
+    ]
 }
 
 /// A member and the feature level that it supports.
