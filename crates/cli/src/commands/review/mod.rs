@@ -24,7 +24,7 @@ use crate::terminal::Terminal;
 #[derive(Debug, Subcommand)]
 pub enum ReviewVerb {
     /// List or export the reviews of a period's contacts, newest first.
-    List(ReviewListArgs),
+    List(Box<ReviewListArgs>),
     /// Show a review's answers, disputes and comments.
     Show(ReviewShowArgs),
 }
