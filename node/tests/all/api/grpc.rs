@@ -16,7 +16,7 @@ use tonic::Code;
 use super::centre::*;
 use crate::common::*;
 
-const SERVICES: [&str; 40] = [
+const SERVICES: [&str; 41] = [
     "grpc.health.v1.Health",
     "grpc.reflection.v1.ServerReflection",
     "quorumcall.api.v1.Administration",
@@ -41,6 +41,7 @@ const SERVICES: [&str; 40] = [
     "quorumcall.api.v1.Ivr",
     "quorumcall.api.v1.Joining",
     "quorumcall.api.v1.Messages",
+    "quorumcall.api.v1.PhonePins",
     "quorumcall.api.v1.Prompts",
     "quorumcall.api.v1.Quality",
     "quorumcall.api.v1.QueueHistory",
