@@ -13,7 +13,13 @@ import {addressOf, parseNumber} from '../model.js'
 import {contactIds, numberOf, orFieldError} from './submit.js'
 
 const HOUR_MS = 3_600_000
-const NUMBER_REJECTIONS = ['number-not-callable', 'incomplete-number', 'impossible-number', 'premium-number', 'do-not-call']
+const NUMBER_REJECTIONS = [
+  'number-not-callable',
+  'incomplete-number',
+  'impossible-number',
+  'premium-number',
+  'do-not-call',
+]
 
 /** Returns `HH:MM` in the centre's zone, as a time field takes it. @param {number} at */
 const timeOf = at => new Intl.DateTimeFormat('en-GB', {timeStyle: 'short', timeZone: timeZone()}).format(at)
