@@ -209,7 +209,7 @@ fn http_and_web_app_guides_work_as_documented() {
     let page =
         shell.run(&put_in(&programs.take_inline_command("curl http://127.0.0.1:8080/v1/errors")));
     assert!(page.contains("contact"), "{page}");
-    let secret = shell.run(&programs.take_inline_command("echo "));
+    let secret = shell.run(&programs.take_inline_command("quorumcall webhook lookup-secret"));
     assert!(secret.starts_with("whsec_"), "{secret}");
     let report = shell.run(&put_in(programs.take_block("curl \"http://127.0.0.1:8080/v1/reports")));
     assert!(report.contains(r#""rows":["#), "{report}");

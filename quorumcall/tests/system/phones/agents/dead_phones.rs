@@ -10,7 +10,7 @@ use crate::phones::fixture::PhoneFixture;
 fn kyiv_config() -> Config {
     let kyiv = Config::new("kyiv", 1).queue("600", "support");
     let kyiv = kyiv.registering_phone("anna", "201").phone("vira", "203");
-    let of_customers = "replaces it in From\nrtp_timeout = ";
+    let of_customers = "whoever answers\nrtp_timeout = ";
     let kyiv =
         kyiv.substitute("pjsip.conf", &format!("{of_customers}30"), &format!("{of_customers}2"));
     kyiv.substitute("pjsip.conf", "rtp_timeout_hold = 300  ", "rtp_timeout_hold = 2  ")
