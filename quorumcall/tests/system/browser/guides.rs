@@ -128,7 +128,9 @@ impl Guide {
             |text: &&str| COMMAND_PREFIXES.iter().any(|command| text.starts_with(command));
         let codes = parts().step_by(2).flat_map(|text| text.split('`').skip(1).step_by(2));
         let lines = codes.filter(|code| {
-            ["curl ", "curl\n", "echo "].iter().any(|command| code.starts_with(command))
+            ["curl ", "curl\n", "quorumcall webhook lookup-secret"]
+                .iter()
+                .any(|command| code.starts_with(command))
         });
         Self {
             blocks: blocks.filter(is_typed).collect(),
