@@ -143,8 +143,9 @@ fn lost_call_frees_agent_and_erasure_reaches_both_sites() {
         lenas.until_ended().await;
         centre.wait_until_closed(&contact);
 
-        // Erase the customer while Kyiv is still down. Connectors check for erasures at startup and
-        // every ten minutes.
+        // Erase the customer while both connectors are down. A running connector would delete its
+        // files at its next poll, before they are checked below.
+        at_lviv.kill();
         centre.must_succeed(&["customer", "erase", CUSTOMER, "--yes", "--reason", "asked for it"]);
         kyiv.boot();
         for (asterisk, connector) in [(&kyiv, &mut at_kyiv), (&lviv, &mut at_lviv)] {
