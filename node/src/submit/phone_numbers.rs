@@ -62,7 +62,7 @@ fn screen(state: &ReplicaState, submission: &Submission) -> Option<Screening> {
     };
     let (index, is_marketing) = (state.do_not_call_index(), call.purpose == CallPurpose::Marketing);
     let mut dialled = classify(call.plan.as_ref(), &call.written);
-    // Without a numbering plan, a national number counts as any listed number that it may stand for.
+    // Without a numbering plan, a national number is listed if any of its E.164 candidates is.
     if let Some(incomplete) = dialled.as_mut().filter(|it| it.kind == NumberKind::Incomplete)
         && let Some(listed) = readings(incomplete.number.as_str())
             .iter()

@@ -10,7 +10,7 @@ use crate::table::Slot;
 use crate::{level, limits};
 
 impl Centre {
-    /// Rejects an agent whose principal is revoked, whoever acts for the agent.
+    /// Rejects an agent whose principal is revoked, regardless of the command's sender.
     pub(crate) fn check_agent_active(&self, agent: &AgentId) -> Result<(), Rejection> {
         let subject = self.subjects.by_key(agent.as_str());
         if self.supports_level(level::PHONE_ACCESS) && subject.is_some_and(|it| it.is_revoked()) {

@@ -43,8 +43,8 @@ pub fn classify(plan: Option<&NumberPlan>, written: &str) -> Option<ClassifiedNu
     Some(ClassifiedNumber { number: PhoneNumber::new(&number).ok()?, kind })
 }
 
-/// Returns the numbers in E.164 that the [incomplete](NumberKind::Incomplete) number `digits` may
-/// stand for: in any country, and after any dialling prefix.
+/// Returns the E.164 candidates for the [incomplete](NumberKind::Incomplete) number `digits`, with
+/// every country code and without up to four digits of dialling prefix.
 pub fn readings(digits: &str) -> Vec<String> {
     let codes: BTreeSet<_> = DATABASE.iter().map(|it| it.country_code().to_string()).collect();
     let rests = (0..=PREFIX_DIGITS_MAX).filter_map(|prefix| digits.get(prefix..));

@@ -60,7 +60,7 @@ pub async fn hot_desk_as_dora(phone: &Phone, entries: &[&str]) {
     for (attempt, digits) in entries.iter().enumerate() {
         let prompt = if attempt == 0 { "agent-pass" } else { "auth-incorrect" };
         call.until_hears(prompt).await;
-        // The first key stops the prompt, so that its repetition can be told from it.
+        // The first key stops the prompt, so that a repeated prompt is distinguishable.
         let (first, rest) = digits.split_at(1);
         call.send_dtmf(first);
         call.until_silent().await;
