@@ -12,7 +12,7 @@ use crate::moved::{self, FreePbxQueues};
 use crate::plan::Plan;
 use crate::record::{RECORD_FILE, Record};
 use crate::samples::{self, DIAL_PLAN, Environment, HTTP, SAMPLES, Sample};
-use crate::softphone::{self, SoftphoneFile, SoftphoneSetup};
+use crate::softphone::{self, OptionalFile, SoftphoneSetup};
 use crate::{SetupArgs, dial_plan, endpoints, includes, rejected, rtp_filter};
 
 const DIRECTORY: Access = Access { mode: 0o755, uid: None, gid: None };
@@ -53,7 +53,7 @@ pub(crate) fn plan(args: &SetupArgs, console: &dyn Console) -> Result<Plan, Fail
     planner.write_files()?;
     planner.create_recordings_directory();
     // Precedes all other edits of the same files, because it carries their whole content.
-    planner.set_endpoint_options();
+    planner.set_endpoint_options()?;
     planner.add_includes()?;
     planner.divert_moved_queues(queues.as_ref())?;
     planner.configure_softphone()?;
@@ -237,19 +237,23 @@ impl Planner<'_> {
         Ok(())
     }
 
-    fn set_endpoint_options(&mut self) {
+    fn set_endpoint_options(&mut self) -> Result<(), Failure> {
+        let mut sections = String::new();
         for missing in endpoints::find_missing(&self.config_files, &self.record.settings.phones) {
-            let endpoints::MissingOptions { path, options, content } = missing;
+            let endpoints::MissingOptions { path, options, content, additions } = missing;
             let name = path.file_name().unwrap_or_default().to_string_lossy();
+            if name == softphone::ENDPOINT.name {
+                continue;
+            }
             if self.layout.is_freepbx && !name.contains("custom") {
-                let options = options.join(", ");
-                self.plan.warnings.push(tr!("setup-options-generated", options));
-            } else if self.plan.changes.iter().all(|change| change.path != path)
-                && name != softphone::ENDPOINT.name
-            {
+                sections += &additions;
+            } else if self.plan.changes.iter().all(|change| change.path != path) {
                 self.plan.push(path, Action::SetOptions { options, content });
             }
         }
+        let text = format!("{}{sections}", endpoints::ADDITIONS.text);
+        let wanted = (!sections.is_empty()).then_some(OptionalFile { text, settings: Vec::new() });
+        self.sync_optional_file(&endpoints::ADDITIONS, wanted)
     }
 
     fn add_includes(&mut self) -> Result<(), Failure> {
@@ -341,16 +345,16 @@ impl Planner<'_> {
                 None => endpoint = Some(setup.endpoint_file()),
             }
         }
-        self.sync_softphone_file(&softphone::ENDPOINT, endpoint)?;
-        self.sync_softphone_file(&softphone::NAT, nat)
+        self.sync_optional_file(&softphone::ENDPOINT, endpoint)?;
+        self.sync_optional_file(&softphone::NAT, nat)
     }
 
-    /// Plans one of the softphones' files, or its removal if `wanted` is `None`. An edited file is
+    /// Plans a file that only some hosts need, or its removal if `wanted` is `None`. An edited file is
     /// kept.
-    fn sync_softphone_file(
+    fn sync_optional_file(
         &mut self,
         sample: &Sample,
-        wanted: Option<SoftphoneFile>,
+        wanted: Option<OptionalFile>,
     ) -> Result<(), Failure> {
         let path = self.layout.asterisk_dir.join(sample.name);
         let current = read_lossy(&path)?;

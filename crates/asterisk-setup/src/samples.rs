@@ -13,7 +13,7 @@ use ring::rand::{SystemRandom, generate};
 
 use crate::layout::{Layout, read_lossy};
 use crate::record::Settings;
-use crate::{moved, rejected, softphone};
+use crate::{endpoints, moved, rejected, softphone};
 
 /// The samples' queue extension.
 pub(crate) const NUMBER: &str = "600";
@@ -57,7 +57,8 @@ const GATEWAY: &str = include_str!("../../../deploy/asterisk/gateway.toml");
 
 /// Returns the names of all files that the setup may create in Asterisk's directory.
 pub(crate) fn file_names() -> impl Iterator<Item = &'static str> {
-    let optional = [moved::FILE, softphone::ENDPOINT.name, softphone::NAT.name];
+    let optional =
+        [moved::FILE, softphone::ENDPOINT.name, softphone::NAT.name, endpoints::ADDITIONS.name];
     SAMPLES.iter().map(|sample| sample.name).chain(optional)
 }
 

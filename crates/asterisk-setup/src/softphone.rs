@@ -46,8 +46,8 @@ struct GatewayToml {
     pages: Option<toml::Table>,
 }
 
-/// The content of one of the softphones' files.
-pub(crate) struct SoftphoneFile {
+/// The content of a file that only some hosts need.
+pub(crate) struct OptionalFile {
     pub text: String,
     /// The lines that derive from `gateway.toml`, which an edited file must have too.
     pub settings: Vec<String>,
@@ -101,21 +101,21 @@ impl SoftphoneSetup {
         }))
     }
 
-    pub fn endpoint_file(&self) -> SoftphoneFile {
+    pub fn endpoint_file(&self) -> OptionalFile {
         let media = format!("media_address = {}", self.local);
         let contact = format!("contact = sip:{}", self.gateway);
         let text = ENDPOINT
             .text
             .replace("media_address = 192.0.2.10", &media)
             .replace("contact = sip:127.0.0.1:5070", &contact);
-        SoftphoneFile { text, settings: vec![media, contact] }
+        OptionalFile { text, settings: vec![media, contact] }
     }
 
     /// Returns the file that maps the local address to the public one, if they differ.
-    pub fn nat_file(&self) -> Option<SoftphoneFile> {
+    pub fn nat_file(&self) -> Option<OptionalFile> {
         (self.local != self.public).then(|| {
             let mapping = format!("{} => {},include_local_address", self.local, self.public);
-            SoftphoneFile { text: format!("{}{mapping}\n", NAT.text), settings: vec![mapping] }
+            OptionalFile { text: format!("{}{mapping}\n", NAT.text), settings: vec![mapping] }
         })
     }
 

@@ -488,3 +488,29 @@ fn existing_endpoints_gain_missing_options_until_undone() {
     host.run("--undo");
     assert_eq!(host.snapshot(), before);
 }
+
+#[test]
+fn freepbx_endpoints_gain_options_in_an_included_file() {
+    const ADDITIONS: &str = "etc/pjsip-quorumcall-endpoints.conf";
+    let host = Host::new(&FREEPBX);
+    let phone = "[201]\ntype=endpoint\nauth=201-auth\nrtp_timeout=30\n";
+    let trunk = "[carrier]\ntype=endpoint\noutbound_auth=carrier\nsend_connected_line=no\n";
+    let includes = "#include pjsip_custom.conf\n#include pjsip.endpoint.conf\n\
+                    #include pjsip.endpoint_custom_post.conf\n";
+    host.write("etc/pjsip.conf", includes);
+    host.write("etc/pjsip.endpoint.conf", &format!("{phone}{trunk}"));
+    host.write("etc/pjsip.endpoint_custom_post.conf", "");
+    let before = host.snapshot();
+    host.run("--site kyiv");
+    let section = ".\n\n[carrier](+type=endpoint)\nrtp_timeout = 30\nallow_transfer = no\n";
+    assert!(host.read(ADDITIONS).ends_with(section), "{}", host.read(ADDITIONS));
+    let include = "\n#include pjsip-quorumcall-endpoints.conf\n";
+    assert_eq!(host.read("etc/pjsip.endpoint_custom_post.conf"), include);
+    host.run("--undo");
+    assert_eq!(host.snapshot(), before);
+
+    host.run("--site kyiv");
+    host.write("etc/pjsip.endpoint.conf", phone);
+    host.run("");
+    assert!(!host.path(ADDITIONS).exists(), "the trunk was deleted");
+}

@@ -1,5 +1,4 @@
 setup-change-set-options = задать { $options } в { $path }
 setup-change-remove-options = удалить добавленные параметры конечных точек из { $path }
-setup-options-generated = FreePBX перезаписывает эти конечные точки; добавьте их параметры в pjsip.endpoint_custom_post.conf: { $options }
 serve-rtp-filter-missing = Не удалось загрузить фильтр звука аварийно прерванных звонков. Выполните от имени root: nft --file { $path }
 help-webhook-lookup-secret = Выводит секрет, которым подписываются запросы к CRM

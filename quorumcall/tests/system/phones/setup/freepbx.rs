@@ -14,7 +14,7 @@ use phone_lab::{Asterisk, Config, with_asterisk};
 
 use crate::phones::fixture::{DEFAULT_CENTRE_CONFIG, PhoneFixture};
 
-const FILES: [(&str, &str); 14] = [
+const FILES: [(&str, &str); 15] = [
     (
         "extensions.conf",
         "#include extensions_override_freepbx.conf\n\
@@ -50,6 +50,7 @@ const FILES: [(&str, &str); 14] = [
     ("http_custom.conf", ""),
     ("pjsip.conf", "#include pjsip_custom.conf\n#include pjsip.endpoint.conf\n"),
     ("pjsip_custom.conf", ""),
+    ("pjsip.endpoint_custom_post.conf", ""),
     (
         "pjsip.endpoint.conf",
         "[global]\ntype = global\nendpoint_identifier_order = ip,username\n\
@@ -65,7 +66,8 @@ const FILES: [(&str, &str); 14] = [
 pub(super) fn freepbx_config() -> Config {
     let config = Config::new("kyiv", 1).replace_file("ari_additional_custom.conf", "");
     let config = FILES.iter().fold(config, |config, (name, text)| config.replace_file(name, *text));
-    ["201", "202", "203"].iter().fold(config, |config, name| config.phone(name, name))
+    let config = ["201", "202", "203"].iter().fold(config, |config, name| config.phone(name, name));
+    config.append("pjsip.conf", "#include pjsip.endpoint_custom_post.conf\n")
 }
 
 /// Returns the directory that stands in for `/etc/quorumcall`.

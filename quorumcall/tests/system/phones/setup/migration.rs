@@ -121,9 +121,13 @@ fn moved_queue_falls_back_and_undo_restores_every_file() {
         assert_eq!(files(), before);
 
         let output = apply("--site kyiv --number 699");
-        let mut warnings = output.lines().filter(|line| line.starts_with("Warning"));
-        assert!(warnings.all(|line| line.contains("FreePBX overwrites these")), "{output}");
-        assert!(output.contains("[trunk] allow_transfer = no"), "{output}");
+        assert!(!output.contains("Warning"), "{output}");
+        let allows_transfer = |endpoint: &str| {
+            let options = pbx.run_cli(&format!("pjsip show endpoint {endpoint}"));
+            let option = options.lines().find(|line| line.contains("allow_transfer"));
+            option.expect("the endpoint is loaded").contains("true")
+        };
+        assert_eq!([allows_transfer("trunk"), allows_transfer("201")], [false, true]);
         apply("--move 8001");
         let installed = files();
         assert!(apply("--move 8001").ends_with("Nothing to change.\n"));
