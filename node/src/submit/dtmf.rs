@@ -8,6 +8,9 @@
 //! The command still passes through the log, which authorises it and orders it with the call's other
 //! events. Only its digits are replaced, by a ticket that names the leader. The ingress's node has just
 //! received the entry from that leader, so it can reach the digits even in a partial partition.
+//!
+//! The leader withholds its response until the digits have been read. If it fails first, the outcome is
+//! unknown, and the client's retry gives the digits to the next leader.
 
 use std::collections::VecDeque;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -19,13 +22,18 @@ use prost::Message;
 use proto::peer::v1::ReadDtmfRequest;
 use proto::stored::v1::contact_event::Event;
 use proto::stored::v1::{self as stored, submission, work_command};
+use tokio::sync::{mpsc, oneshot};
 
+use super::answer::{Answer, ReplyTo};
+use super::inbox::Submitted;
 use crate::peers::{MemberDirectory, Peers};
 use crate::raft::NodeId;
 use crate::stopwatch::{Stopwatch, stopwatch};
 
-/// How long digits can be read. It allows for an ingress that reconnects.
+/// How long digits can be read. It allows for an ingress stream that lags behind another.
 const LIFETIME: Duration = Duration::from_secs(30);
+/// How long a committed request waits for its first read. A client abandons a node after 5 s.
+const READ_TIMEOUT: Duration = Duration::from_secs(3);
 /// Maximum number of requests in memory. A further request displaces the oldest.
 const REQUESTS_MAX: usize = 16_384;
 /// The ingress's other events wait for at most this long behind a request.
@@ -53,6 +61,14 @@ struct HeldDigits {
     key: ReadDtmfRequest,
     digits: String,
     held_at: Duration,
+    /// Signals the first read. `None` afterwards.
+    first_read: Option<oneshot::Sender<()>>,
+}
+
+/// Digits that no ingress is known to have received yet.
+struct PendingDigits {
+    key: ReadDtmfRequest,
+    first_read: oneshot::Receiver<()>,
 }
 
 /// The digits of the latest requests, oldest first.
@@ -64,8 +80,13 @@ struct DigitStore {
 
 impl DigitStore {
     /// Returns `encoded` with a ticket instead of its digits, or `None` if it is malformed.
-    fn conceal(&mut self, node: NodeId, encoded: &[u8], now: Duration) -> Option<Bytes> {
-        let mut decoded = stored::Submission::decode(encoded).ok()?;
+    fn conceal(
+        &mut self,
+        node: NodeId,
+        encoded: &[u8],
+        now: Duration,
+    ) -> Option<(Bytes, Option<PendingDigits>)> {
+        let (mut decoded, mut pending) = (stored::Submission::decode(encoded).ok()?, None);
         if let Some(submission::Command::Work(work)) = &mut decoded.command
             && let Some(work_command::Command::SendDtmf(request)) = &mut work.command
         {
@@ -77,15 +98,27 @@ impl DigitStore {
             let ticket = format!("{TICKET_PREFIX}{node}*{}", self.last_number);
             let digits = std::mem::replace(&mut request.digits, ticket.clone());
             let key = ReadDtmfRequest { contact: request.contact.clone(), id: request.id, ticket };
-            self.held.push_back(HeldDigits { key, digits, held_at: now });
+            let (sender, first_read) = oneshot::channel();
+            pending = Some(PendingDigits { key: key.clone(), first_read });
+            self.held.push_back(HeldDigits { key, digits, held_at: now, first_read: Some(sender) });
         }
         // Encoding also drops the digits of a command that a later field has overridden.
-        Some(decoded.encode_to_vec().into())
+        Some((decoded.encode_to_vec().into(), pending))
     }
 
     fn read(&mut self, key: &ReadDtmfRequest, now: Duration) -> Option<String> {
         self.expire(now);
-        self.held.iter().rfind(|held| held.key == *key).map(|held| held.digits.clone())
+        let held = self.held.iter_mut().rfind(|held| held.key == *key)?;
+        if let Some(first_read) = held.first_read.take() {
+            // The receiver is gone if the command's outcome is unknown.
+            let _ = first_read.send(());
+        }
+        Some(held.digits.clone())
+    }
+
+    /// Removes digits that have not been read, so that they can never play.
+    fn discard_unread(&mut self, key: &ReadDtmfRequest) {
+        self.held.retain(|held| held.first_read.is_none() || held.key != *key);
     }
 
     fn expire(&mut self, now: Duration) {
@@ -124,13 +157,41 @@ impl<RT: AsyncRuntime> DtmfRelay<RT> {
 
     /// Replaces any digits in an encoded submission with a ticket. `feature_level` returns 0 while the
     /// level is unknown. Below `CALL_PRIVACY`, the ingress's node might not understand a ticket.
-    pub(super) fn conceal(&self, submission: &mut Bytes, feature_level: impl FnOnce() -> u32) {
-        if has_digits(submission)
-            && !(1..acd::level::CALL_PRIVACY).contains(&feature_level())
-            && let Some(concealed) = self.store().conceal(self.node, submission, (self.now)())
+    pub(super) fn conceal(
+        self: &Arc<Self>,
+        submitted: &mut Submitted,
+        feature_level: impl FnOnce() -> u32,
+    ) {
+        if !has_digits(&submitted.submission)
+            || (1..acd::level::CALL_PRIVACY).contains(&feature_level())
         {
-            *submission = concealed;
+            return;
         }
+        let concealed = self.store().conceal(self.node, &submitted.submission, (self.now)());
+        let Some((concealed, pending)) = concealed else { return };
+        submitted.submission = concealed;
+        let Some(pending) = pending else { return };
+        let (sender, mut answers) = mpsc::unbounded_channel();
+        let client = std::mem::replace(&mut submitted.reply_to, ReplyTo::new(0, sender));
+        let relay = self.clone();
+        drop(RT::spawn(async move {
+            let Some((_, mut answer)) = answers.recv().await else { return };
+            if matches!(answer, Answer::Committed { .. }) && !relay.wait_for_read(pending).await {
+                let message = "the tones were not sent, because the call's ingress is unreachable";
+                answer = Answer::rejected_locally("no-connector", message);
+            }
+            client.answer(answer);
+        }));
+    }
+
+    /// Returns whether the digits were read in time. Otherwise, discards them.
+    async fn wait_for_read(&self, PendingDigits { key, mut first_read }: PendingDigits) -> bool {
+        if let Ok(read) = RT::timeout(READ_TIMEOUT, &mut first_read).await {
+            return read.is_ok();
+        }
+        self.store().discard_unread(&key);
+        // A read may have preceded the removal.
+        first_read.try_recv().is_ok()
     }
 
     /// Returns the digits of one of this node's tickets, unless they have expired.
@@ -190,7 +251,7 @@ mod tests {
     #[test]
     fn ticket_replaces_the_digits_until_they_expire() {
         let mut store = DigitStore { last_number: TICKET_NUMBERS - 2, ..Default::default() };
-        let concealed = store.conceal(NodeId::MAX, &tones(CARD), Duration::ZERO).unwrap();
+        let (concealed, _) = store.conceal(NodeId::MAX, &tones(CARD), Duration::ZERO).unwrap();
         let key = store.held[0].key.clone();
         assert_eq!(concealed, tones(&key.ticket));
         assert!(DtmfDigits::new(&key.ticket).is_ok());
@@ -205,6 +266,6 @@ mod tests {
         let hold = encoded(work_command::Command::Hold(Default::default()));
         let both = [tones(CARD), hold.clone()].concat();
         assert!(has_digits(&tones(CARD)) && has_digits(&both) && !has_digits(&hold));
-        assert_eq!(DigitStore::default().conceal(1, &both, Duration::ZERO).unwrap(), hold);
+        assert_eq!(DigitStore::default().conceal(1, &both, Duration::ZERO).unwrap().0, hold);
     }
 }

@@ -186,7 +186,7 @@ impl<RT: AsyncRuntime> CommandRouter<RT> {
     }
 
     fn enqueue_in_inbox(&self, mut submitted: Submitted, arrived_at: Duration) {
-        self.dtmf.conceal(&mut submitted.submission, || self.state.view().centre().version());
+        self.dtmf.conceal(&mut submitted, || self.state.view().centre().version());
         if self.is_halted() {
             submitted.reply_to.answer(Answer::unavailable("this node has stopped", None));
         } else if let Err((refused, why)) = self.inbox.push(submitted, arrived_at) {

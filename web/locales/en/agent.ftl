@@ -98,6 +98,7 @@ agent-hold = Hold
 agent-resume = Resume
 agent-keypad = Keypad
 agent-keypad-digits = Tones sent
+agent-keypad-not-sent = The tones were not sent. Enter them again.
 agent-keypad-recipient = Sends tones to { $party }
 agent-record = Record
 agent-pause-recording = Pause recording

@@ -98,6 +98,7 @@ agent-hold = Удержать
 agent-resume = Возобновить
 agent-keypad = Клавиатура
 agent-keypad-digits = Отправленные сигналы
+agent-keypad-not-sent = Сигналы не отправлены. Введите их ещё раз.
 agent-keypad-recipient = Получатель: { $party }
 agent-record = Записывать
 agent-pause-recording = Пауза записи

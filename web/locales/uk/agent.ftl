@@ -98,6 +98,7 @@ agent-hold = Утримати
 agent-resume = Відновити
 agent-keypad = Клавіатура
 agent-keypad-digits = Надіслані сигнали
+agent-keypad-not-sent = Сигнали не надіслано. Введіть їх ще раз.
 agent-keypad-recipient = Отримувач: { $party }
 agent-record = Записувати
 agent-pause-recording = Пауза запису

@@ -53,6 +53,14 @@ async fn digits_reach_the_ingress_through_any_node_but_no_file() {
         assert_eq!(second.wait_event("payment", played).await, card(id));
     }
 
+    // The node may not have closed the streams yet.
+    drop((edge, second));
+    let unread = async || match anna.request(work(OfWork::SendDtmf(tones(4, token)))).await {
+        Answer::Rejected { code, .. } => Some(code),
+        _ => None,
+    };
+    assert_eq!(wait_for("unread digits are rejected", unread).await, "no-connector");
+
     cluster.assert_converged().await;
     assert!(!files_with(cluster.dir.path(), "payment").is_empty(), "the log is searchable");
     assert_eq!(files_with(cluster.dir.path(), "411111111111111"), Vec::<PathBuf>::new());

@@ -1,9 +1,10 @@
 /** The keypad, which sends DTMF tones to the other party of a call. */
+import {toast} from '../../components/toast.js'
 import {h, setText} from '../../core/dom.js'
 import {isolate} from '../../core/format.js'
 import {t} from '../../core/i18n.js'
 import {DtmfSender} from './dtmf.js'
-import {reportFailure} from './errors.js'
+import {codeOf, reportFailure} from './errors.js'
 import {customerName} from './model.js'
 
 const KEYS = ['1', '2ABC', '3DEF', '4GHI', '5JKL', '6MNO', '7PQRS', '8TUV', '9WXYZ', '*', '0', '#']
@@ -61,7 +62,9 @@ export class Keypad {
     const sent = this.sender.press(text)
     this.display.focus()
     this.#showDigits()
-    await sent.catch(reportFailure)
+    await sent.catch(error =>
+      codeOf(error) === 'no-connector' ? toast(t('agent-keypad-not-sent'), {tone: 'bad'}) : reportFailure(error),
+    )
     this.#showDigits()
   }
 
