@@ -9,7 +9,7 @@ use i18n::tr;
 use node::program::say;
 use rustix::process::geteuid;
 use tokio::task::spawn_blocking;
-use upstream::service_health::{FailureKind, ServiceKind};
+use upstream::service_health::{FailureKind, ServiceHandle, ServiceKind};
 
 /// A reload of the firewall can remove the filter at any time.
 const CHECK_INTERVAL: Duration = Duration::from_secs(30);
@@ -23,23 +23,46 @@ pub fn monitor(dir: &Path, config: &ServicesConfig, has_used_sudo: bool) {
     tokio::spawn(async move {
         let mut may_load = is_root || has_used_sudo;
         loop {
-            let checked = filter.clone();
-            let check = spawn_blocking(move || {
-                if may_load && !checked.is_active().unwrap_or(false) {
-                    checked.load(!is_root);
-                }
-                checked.is_active()
-            });
-            if matches!(check.await, Ok(Ok(true))) {
-                health.report_success();
-            } else {
-                if !matches!(health.last_outcome(), Some(Err(_))) {
-                    say(&tr!("serve-rtp-filter-missing", path = filter.path.display()));
-                }
-                health.report_failure(FailureKind::Rejected, "the packet filter is not loaded");
-            }
+            check(&filter, may_load, &health).await;
             may_load = is_root;
             tokio::time::sleep(CHECK_INTERVAL).await;
         }
     });
+}
+
+/// Tests the filter and reports the result to `health`. If `may_load` is set, first loads an inactive
+/// filter.
+async fn check(filter: &RtpFilter, may_load: bool, health: &ServiceHandle) {
+    let checked = filter.clone();
+    let is_active = spawn_blocking(move || {
+        if may_load && !checked.is_active().unwrap_or(false) {
+            checked.load(!geteuid().is_root());
+        }
+        checked.is_active()
+    });
+    if matches!(is_active.await, Ok(Ok(true))) {
+        return health.report_success();
+    }
+    if !matches!(health.last_outcome(), Some(Err(_))) {
+        say(&tr!("serve-rtp-filter-missing", path = filter.path.display()));
+    }
+    health.report_failure(FailureKind::Rejected, "the packet filter is not loaded");
+}
+
+#[cfg(test)]
+mod tests {
+    use upstream::service_health::ServiceRegistry;
+
+    use super::*;
+
+    #[tokio::test]
+    async fn inactive_filter_is_reported_as_failing() {
+        let dir = tempfile::tempdir().unwrap();
+        // Outside the range of a filter that the host may have for its own Asterisk.
+        std::fs::write(dir.path().join("stale-rtp.nft"), "define rtp_ports = 61000-61100\n")
+            .unwrap();
+        let health = ServiceRegistry::default().register(ServiceKind::PbxFeature, "rtp-filter");
+        check(&RtpFilter::find(dir.path()).unwrap(), false, &health).await;
+        assert_eq!(health.last_outcome(), Some(Err(FailureKind::Rejected)));
+    }
 }
