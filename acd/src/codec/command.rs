@@ -504,7 +504,7 @@ stored_commands! {
 }
 
 stored_words! {
-    AccessKind { Record, Customer, Search, Export, Recording, Transcript }
+    AccessKind { Record, Customer, Search, Export, Recording, Transcript, LookupSecret }
     ObjectKind {
         Queue, Agent, Site, Skill, Calendar, Principal, Settings, Break, Disposition, Webhook,
         Flow, Script

@@ -654,8 +654,10 @@ fn data_access_metadata(command: &OperationsCommand) -> CommandMetadata<'_> {
                 (AccessKind::Recording, _) => "recording download",
                 (AccessKind::Transcript, Some(_)) => "recording transcript",
                 (AccessKind::Transcript, None) => "recording search",
+                (AccessKind::LookupSecret, _) => "webhook lookup-secret",
             };
-            (name, level::ACCESS_AUDIT, contact)
+            let is_secret = *kind == AccessKind::LookupSecret;
+            (name, if is_secret { level::CALL_PRIVACY } else { level::ACCESS_AUDIT }, contact)
         }
         OperationsCommand::Elevate { .. }
         | OperationsCommand::StepDown { .. }

@@ -144,6 +144,9 @@ pub enum AccessKind {
     Recording,
     /// A transcript was opened or, without a contact, transcripts were searched.
     Transcript,
+    /// The secret that signs CRM lookups was read. The command's key then proposes the
+    /// [lookup key](crate::Centre::lookup_key) instead of the erasure key.
+    LookupSecret,
 }
 
 impl AccessKind {

@@ -134,6 +134,7 @@ struct Globals {
     settings_options: SettingsOptions,
     audit_trail: AuditTrail,
     erasure_key: Option<u128>,
+    lookup_key: Option<u128>,
     checkpoint: Option<(u64, u128)>,
     island: Option<OwnIsland>,
 }
@@ -185,6 +186,7 @@ impl Centre {
             codes,
             stats,
             erasures,
+            lookup_key,
             island,
             merges,
             call_leases,
@@ -242,6 +244,7 @@ impl Centre {
                 settings_options: settings_options.clone(),
                 audit_trail: audit_trail.clone(),
                 erasure_key: erasures.key(),
+                lookup_key: *lookup_key,
                 checkpoint: *checkpoint,
                 island: island.clone(),
             },

@@ -49,6 +49,7 @@ impl Stored<v1::Centre> for Globals {
             settings_options,
             audit_trail,
             erasure_key,
+            lookup_key,
             checkpoint,
             island,
         } = self;
@@ -69,6 +70,7 @@ impl Stored<v1::Centre> for Globals {
             recovery: recovery.to_stored(),
             retention: (*retention != Retention::default()).then(|| retention.to_stored()),
             erasure_key: erasure_key.to_stored(),
+            lookup_key: lookup_key.to_stored(),
             provider: provider.to_stored(),
             customer_attributes: customer_attributes.to_stored(),
             settings_options: settings_options.to_stored(),
@@ -94,6 +96,7 @@ impl Stored<v1::Centre> for Globals {
             recovery,
             retention,
             erasure_key,
+            lookup_key,
             provider,
             customer_attributes,
             settings_options,
@@ -134,6 +137,7 @@ impl Stored<v1::Centre> for Globals {
             settings_options: Stored::from_stored(settings_options, "Centre.settings_options")?,
             audit_trail: audit_trail.unwrap_or_default(),
             erasure_key: Stored::from_stored(erasure_key, "Centre.erasure_key")?,
+            lookup_key: Stored::from_stored(lookup_key, "Centre.lookup_key")?,
             checkpoint,
             island: Stored::from_stored(island, "Centre.island")?,
         })

@@ -463,6 +463,7 @@ impl Centre {
             settings_options,
             audit_trail,
             erasure_key,
+            lookup_key,
             checkpoint,
             island,
         } = globals;
@@ -483,6 +484,7 @@ impl Centre {
         self.settings_options = settings_options;
         self.audit_trail = audit_trail;
         Arc::make_mut(&mut self.erasures).key = erasure_key;
+        self.lookup_key = lookup_key;
         self.checkpoint = checkpoint;
         self.island = island;
     }

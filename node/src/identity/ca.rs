@@ -4,14 +4,12 @@ use std::fmt;
 use std::path::Path;
 
 use acd::ids::{NodeId, PrincipalId};
-use data_encoding::BASE64;
 use rand::{Rng, RngExt};
 use rcgen::string::Ia5String;
 use rcgen::{
     BasicConstraints, CertificateParams, DistinguishedName, DnType, ExtendedKeyUsagePurpose, IsCa,
     Issuer, KeyPair, KeyUsagePurpose, PKCS_ED25519, PublicKeyData, SanType, SerialNumber,
 };
-use ring::hmac;
 use rustls::pki_types::CertificateDer;
 use webpki::anchor_from_trusted_cert;
 
@@ -62,13 +60,6 @@ impl CertificateAuthority {
     /// Derives the key that encrypts channels' secrets.
     pub fn sealing_key(&self) -> SealingKey {
         SealingKey::derive(self.issuer.key().serialized_der())
-    }
-
-    /// Derives the Standard Webhooks secret that signs CRM lookups.
-    pub fn lookup_secret(&self) -> String {
-        let key = hmac::Key::new(hmac::HMAC_SHA256, self.issuer.key().serialized_der());
-        let secret = hmac::sign(&key, b"quorumcall CRM lookups 1");
-        format!("whsec_{}", BASE64.encode(secret.as_ref()))
     }
 
     /// Returns the CA certificate.

@@ -3,9 +3,11 @@
 use std::sync::Arc;
 
 use acd::command::{AgentCommand, Submission};
-use acd::ids::{AgentId, PrincipalId};
+use acd::config::{Phone, PhoneName};
+use acd::ids::{AgentId, PrincipalId, SiteId};
 use acd::rejection::Rejection;
 use acd::reply::Reply;
+use acd::time::LogTime;
 use futures::stream::{self, BoxStream};
 use i18n::error_text;
 use openraft_rt::AsyncRuntime;
@@ -23,6 +25,7 @@ use super::outbox::Outbox;
 use super::stream_loop::{StreamEvent, StreamLoop, index_of, submission};
 use super::{Shared, caller, first_message, open_error};
 use crate::errors;
+use crate::replica::ReplicaState;
 use crate::submit::{Answer, encode_response};
 
 /// Maximum number of in-flight requests per agent session. Further requests are not read, which
@@ -132,6 +135,7 @@ impl<RT: AsyncRuntime> OpeningSession<RT> {
         let (submit, arrivals) = (self.shared.submit.clone(), self.shared.arrivals.clone());
         Ok(Session {
             stream_loop: StreamLoop::new(self.requests, outbox, submit, arrivals, IN_FLIGHT_MAX),
+            state: self.shared.state.clone(),
             caller: self.caller,
             agent,
             guard,
@@ -144,6 +148,7 @@ impl<RT: AsyncRuntime> OpeningSession<RT> {
 
 struct Session<RT: AsyncRuntime> {
     stream_loop: StreamLoop<RT, DesktopRequest, DesktopEvent>,
+    state: ReplicaState,
     caller: PrincipalId,
     agent: AgentId,
     guard: SessionGuard,
@@ -194,6 +199,35 @@ impl<RT: AsyncRuntime> Session<RT> {
         Some(Err(status))
     }
 
+    /// Returns `false` if a connector starts hot-desking without the agent's current PIN.
+    fn may_use_phone(&self, request: &UsePhone) -> bool {
+        let Some(phone) = request.phone.as_ref().filter(|_| request.alone) else { return true };
+        let (Ok(name), Ok(site)) = (PhoneName::new(&phone.name), SiteId::new(&phone.site)) else {
+            return true; // The submission rejects a malformed phone.
+        };
+        let (phone, pin_set_at) = (Phone { name, site }, request.pin_set_at_ms.map(LogTime));
+        self.state.view().centre().may_register_phone(&self.caller, &self.agent, &phone, pin_set_at)
+    }
+
+    /// Ends the session, which would otherwise let the phone act for the agent, and returns the
+    /// rejection.
+    fn reject_phone_login(&mut self) -> Answer {
+        tracing::warn!(
+            agent = %self.agent,
+            connector = %self.caller,
+            "phone login rejected: the PIN has changed, or the connector is outdated"
+        );
+        let (agent, epoch) = (self.agent.as_str().to_owned(), self.guard.epoch().0);
+        let command = Some(stored::Command::LogOut(stored::LogOut { agent, epoch }));
+        let log_out = Command::Agent(StoredAgentCommand { command });
+        // If the logout fails, the end of the stream makes the agent unreachable.
+        let log_out = self.stream_loop.submit(0, &submission(self.caller.as_str(), None, log_out));
+        self.pending_logout = log_out.ok();
+        let index = self.state.last_applied();
+        self.final_message = Some(desktop_view::ended_message(index, Why::Forced, None));
+        Answer::rejected_locally("not-permitted", "this phone needs the agent's current PIN")
+    }
+
     /// Submits a desktop's request. Returns the response if it is rejected immediately.
     fn submit_request(&mut self, request: DesktopRequest) -> Result<Option<DesktopEvent>, Status> {
         let DesktopRequest { tag, request } = request;
@@ -212,7 +246,10 @@ impl<RT: AsyncRuntime> Session<RT> {
                 let open_medium = stored::OpenMedium { agent, epoch, medium };
                 (None, presence(stored::Command::OpenMedium(open_medium)))
             }
-            Some(Asked::UsePhone(UsePhone { phone, alone })) => {
+            Some(Asked::UsePhone(request)) if !self.may_use_phone(&request) => {
+                return Ok(Some(response_event(tag, self.reject_phone_login(), false)));
+            }
+            Some(Asked::UsePhone(UsePhone { phone, alone, .. })) => {
                 let use_phone = stored::UsePhone { agent, epoch, phone, alone };
                 (None, presence(stored::Command::UsePhone(use_phone)))
             }

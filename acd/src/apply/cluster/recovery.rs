@@ -139,6 +139,8 @@ impl Centre {
 
         if new_authority {
             self.on_ca_replaced();
+            // A new CA follows a compromise, which may have exposed this key too.
+            self.lookup_key = None;
         }
 
         let id = self.sites.get(site).id().clone();

@@ -3,9 +3,10 @@
 use super::PhonePin;
 use crate::agent::Agent;
 use crate::config::Phone;
-use crate::ids::AgentId;
+use crate::ids::{AgentId, PrincipalId};
 use crate::level;
 use crate::state::centre::Centre;
+use crate::time::LogTime;
 
 /// What a phone needs to log in an agent.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -43,6 +44,22 @@ impl Centre {
             Some(pin) => PhoneLogin::NeedsPin(pin),
             None => PhoneLogin::NoPin,
         }
+    }
+
+    /// Returns whether `sender` may make the agent `id` phone-only at `phone`. `pin_set_at` identifies
+    /// the PIN that was entered there, if any.
+    ///
+    /// Only connectors are restricted, because a phone does not authenticate its user.
+    pub fn may_register_phone(
+        &self,
+        sender: &PrincipalId,
+        id: &AgentId,
+        phone: &Phone,
+        pin_set_at: Option<LogTime>,
+    ) -> bool {
+        self.site_of_connector(sender).is_none()
+            || matches!(self.phone_login(id, phone), PhoneLogin::OwnPhone | PhoneLogin::Allowed)
+            || self.phone_pin(id).is_some_and(|pin| Some(pin.set_at) == pin_set_at)
     }
 
     /// Returns whether `phone` has the name of the agent's phone on the roster. A phone keeps its

@@ -1,5 +1,5 @@
 //! Access by phone: which phone may log in an agent, agents' PINs, and the end of a revoked agent's
-//! session.
+//! session and of a revoked supervisor's monitoring.
 //!
 //! ```text
 //! connector: collects the digits ─▶ node: compares them with the hash ─▶ log: RecordAttempt
@@ -11,6 +11,7 @@
 
 mod command;
 pub mod limits;
+mod listeners;
 mod login;
 mod pin;
 mod revocation;

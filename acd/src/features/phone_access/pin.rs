@@ -117,8 +117,21 @@ impl Centre {
     fn discard_phone_pin(&mut self, sender: &PrincipalId, owner: &PrincipalId) {
         self.features.phone_access.pins.remove_key(owner.as_str());
         self.events.push(Event::Identity { principal: owner.clone(), revoked: false });
-        if sender != owner
-            && let Some(slot) = self.agents.find(owner.as_str())
+        if sender != owner {
+            self.end_hot_desking(owner);
+        }
+    }
+
+    /// Removes the PIN of an account whose password or SSO binding an admin has reset, because the
+    /// credential's previous holder could have set the PIN.
+    pub(crate) fn reset_phone_pin(&mut self, owner: &PrincipalId) {
+        if self.features.phone_access.pins.remove_key(owner.as_str()) {
+            self.end_hot_desking(owner);
+        }
+    }
+
+    fn end_hot_desking(&mut self, owner: &PrincipalId) {
+        if let Some(slot) = self.agents.find(owner.as_str())
             && self.is_hot_desking(self.agents.get(slot))
         {
             self.end_session(slot);

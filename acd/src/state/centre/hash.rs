@@ -128,7 +128,12 @@ impl Centre {
         let choices = self.codes.values().map(|entry| entry.hash(&mut digest));
         let rest = choices.fold(rest, u128::wrapping_add);
         let provider = self.provider.as_ref().map_or(0, |provider| provider.hash(&mut digest));
+        let lookup_key = self.lookup_key.map_or(0, |key| {
+            digest.start(0);
+            digest.str("lookup key").u128(key).finish()
+        });
         rest.wrapping_add(provider)
+            .wrapping_add(lookup_key)
             .wrapping_add(self.customer_attributes_hash())
             .wrapping_add(self.audit_trail.hash())
             .wrapping_add(self.erasures.hash(&mut digest))

@@ -113,6 +113,8 @@ pub struct Centre {
     /// The customers whose personal data has been erased, identified only by keyed hashes of their
     /// ids.
     pub(crate) erasures: Arc<Erasures>,
+    /// See [`Centre::lookup_key`].
+    pub(crate) lookup_key: Option<u128>,
     /// The island that this state belongs to while the site is in island mode, or `None` in normal
     /// operation.
     pub(crate) island: Option<OwnIsland>,

@@ -19,7 +19,7 @@ pub fn recovered(epoch: u64, node: u64, at: &str) -> ClusterCommand {
     recovered_with_ca(epoch, node, at, false)
 }
 
-fn recovered_with_ca(epoch: u64, node: u64, at: &str, new_authority: bool) -> ClusterCommand {
+pub fn recovered_with_ca(epoch: u64, node: u64, at: &str, new_authority: bool) -> ClusterCommand {
     ClusterCommand::Recovered {
         epoch,
         node: NodeId(node),

@@ -3,6 +3,7 @@
 use acd::agent::Presence;
 use acd::command::{
     AgentCommand, ClusterCommand, Command, ConfigCommand, ContactCommand, IdentityCommand,
+    OperationsCommand,
 };
 use acd::features::phone_access::limits::{FAILURES_BEFORE_LOCK, LOCK_MAX, LOCK_MIN};
 use acd::features::phone_access::{PhoneLogin, PhonePinCommand};
@@ -10,6 +11,8 @@ use acd::ids::NodeId;
 use acd::level;
 use acd::password::PasswordHash;
 use acd::roles::Role;
+use acd::scope::Scope;
+use acd::ssh_key::PublicKey;
 use acd::time::{LogTime, Millis};
 
 use crate::cluster::islands::{connect_site, enable_island_mode, merge, partition};
@@ -298,5 +301,67 @@ fn pin_ends_with_the_account_even_across_a_restore() {
         s.apply_ok("olena", ending);
         assert!(backup.reapply_revocations(&s.centre.safeguards()).unwrap().contains(&anna));
         assert_eq!([&s.centre, &backup].map(|it| it.phone_pin(&agent("anna"))), [None, None]);
+    }
+}
+
+fn redeem_invitation(s: &mut Scene, secret: u8) {
+    let (key, expires) = (PublicKey::of_invitation([secret; 32]), s.centre.now().plus(seconds(60)));
+    let (principal, invitation) = (principal("anna"), key.clone());
+    s.apply_ok("olena", IdentityCommand::Invite { principal, invitation, expires });
+    let password = PasswordHash::new("$argon2id$v=19$m=19456,t=2,p=1$AAAA$BBBB").ok();
+    s.apply_ok("anna", OperationsCommand::SetPassword { invitation: key, password });
+}
+
+#[test]
+fn credential_reset_removes_the_pin_and_ends_hot_desking() {
+    let resets: [fn(&mut Scene); 3] = [
+        |s| redeem_invitation(s, 2),
+        |s| {
+            s.apply_ok("olena", IdentityCommand::DeletePassword { principal: principal("anna") });
+        },
+        |s| {
+            s.apply_ok("olena", IdentityCommand::UnbindSso { principal: principal("anna") });
+        },
+    ];
+    for reset in resets {
+        let mut s = centre();
+        s.apply_ok("node-1", super::sso_bindings::bind("anna", "a-1", None));
+        s.apply_ok("olena", set_pin("anna"));
+        redeem_invitation(&mut s, 1);
+        assert!(s.centre.phone_pin(&agent("anna")).is_some(), "a first password is no reset");
+        log_in_by_phone(&mut s, "209");
+        reset(&mut s);
+        assert_eq!(annas_login(&s, "209", "kyiv"), PhoneLogin::NoPin);
+        assert_eq!(s.presence("anna"), &Presence::Offline);
+    }
+}
+
+#[test]
+fn listening_ends_with_the_account_the_role_or_the_scope() {
+    let endings: [fn(&mut Scene); 3] = [
+        |s| {
+            s.apply_ok("olena", revoke("vera"));
+        },
+        |s| s.grant("vera", &[Role::Viewer], None),
+        |s| {
+            s.put_queue(queue_config("loans"));
+            let scope = Scope { queues: vec![queue("loans")], ..Scope::default() };
+            let principal = principal("vera");
+            s.apply_ok("olena", ConfigCommand::PutScope { principal, scope, expected: None });
+        },
+    ];
+    let access = |s: &Scene| {
+        let (vera, contact) = (principal("vera"), contact("c1"));
+        [s.centre.may_monitor(&vera, &contact), s.centre.may_hear_recording(&vera, &contact)]
+    };
+    for end in endings {
+        let mut s = centre();
+        s.call("c1", "billing", "kyiv");
+        s.grant("vera", &[Role::Supervisor], None);
+        assert_eq!(access(&s), [true, false]);
+        s.grant("vera", &[Role::Supervisor, Role::Listener], None);
+        assert_eq!(access(&s), [true, true]);
+        end(&mut s);
+        assert_eq!(access(&s), [false, false]);
     }
 }

@@ -34,6 +34,7 @@ pub(super) async fn administer(
 unary_calls! {
     PhonePinsClient since level::PHONE_ACCESS;
     read get(api::GetPhonePinRequest, 0) -> api::PhonePinStatus;
+    read check_listener(api::CheckListenerRequest, 0) -> api::CheckListenerResponse;
 }
 
 impl Client {
@@ -74,16 +75,20 @@ impl Client {
     pub async fn check_phone_login(
         &self,
         request: api::CheckPhoneLoginRequest,
-    ) -> Result<Verdict, ClientError> {
+    ) -> Result<api::CheckPhoneLoginResponse, ClientError> {
         let call = |channel: Channel| {
             let request = request.clone();
             async move { PhonePinsClient::new(channel).check_login(request).await }
         };
         match self.read(call).await {
-            Ok(response) => Ok(response.verdict()),
             // A node without the service can be a member only below the feature level of PINs.
-            Err(ClientError::Failed { code: Code::Unimplemented, .. }) => Ok(Verdict::Allowed),
-            Err(error) => Err(error),
+            Err(ClientError::Failed { code: Code::Unimplemented, .. }) => {
+                Ok(api::CheckPhoneLoginResponse {
+                    verdict: Verdict::Allowed.into(),
+                    pin_set_at_ms: None,
+                })
+            }
+            result => result,
         }
     }
 }

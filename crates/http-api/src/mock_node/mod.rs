@@ -359,7 +359,7 @@ impl MockNode {
                     let epoch = self.with_state(|seen| seen.other_session);
                     let session =
                         epoch.map(|epoch| stored::Session { epoch, ..Default::default() });
-                    let UsePhone { phone, alone } = self.with_state(|seen| seen.phone.clone());
+                    let UsePhone { phone, alone, .. } = self.with_state(|seen| seen.phone.clone());
                     let agent = api::AgentStatus {
                         config,
                         session,

@@ -237,7 +237,7 @@ impl AgentAction {
             Self::UsePhone { site, phone, alone, .. } => {
                 let site = site.unwrap_or_else(|| home_site.to_owned());
                 let phone = phone.map(|name| stored::Phone { name, site });
-                return Ok(Request::UsePhone(UsePhone { phone, alone }));
+                return Ok(Request::UsePhone(UsePhone { phone, alone, pin_set_at_ms: None }));
             }
             Self::Call { contact, queue, number, customer } => {
                 // Normalise the number, so that the cluster can detect a customer who is already on
@@ -382,7 +382,7 @@ mod tests {
             ),
             (
                 r#"{"do":"use-phone","phone":"201"}"#,
-                Request::UsePhone(UsePhone { phone: Some(phone), alone: false }),
+                Request::UsePhone(UsePhone { phone: Some(phone), ..UsePhone::default() }),
             ),
             (
                 r#"{"do":"hold","contact":"c-1","token":7}"#,

@@ -1,5 +1,6 @@
 //! Supervisor monitor, whisper and barge.
 
+use proto::api::v1::CheckListenerRequest;
 use proto::stored::v1 as stored;
 use proto::stored::v1::contact_event::Overheard;
 
@@ -12,6 +13,8 @@ use crate::ari::cause::NORMAL;
 pub(super) struct Monitor {
     /// The id of this monitoring supervisor's leg, unique within the call.
     id: u32,
+    /// The supervisor.
+    principal: String,
     requester: ListenRequester,
     channel: String,
     mode: stored::Overhearing,
@@ -58,8 +61,21 @@ impl Call {
         let id = self.id_counter;
         self.request_with_reply(request, RequestPurpose::ListenerChannel(id));
         let (snoop, beep, bridge) = (None, None, None);
-        let listener = Monitor { id, requester, channel, mode, snoop, beep, bridge, is_up: false };
+        let principal = monitor_event.principal;
+        let listener =
+            Monitor { id, principal, requester, channel, mode, snoop, beep, bridge, is_up: false };
         self.monitors.push(listener);
+    }
+
+    /// Returns each monitoring supervisor's channel id, with the request that checks their access.
+    pub fn listener_checks(&self) -> impl Iterator<Item = (String, CheckListenerRequest)> {
+        self.monitors.iter().map(|monitor| {
+            let (principal, contact) = (monitor.principal.clone(), self.contact.clone());
+            (
+                monitor.channel.clone(),
+                CheckListenerRequest { principal, contact, is_playback: false },
+            )
+        })
     }
 
     /// Handles a failure to create the channel to a monitoring supervisor's phone.

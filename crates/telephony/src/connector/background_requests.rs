@@ -18,6 +18,7 @@ use super::Connector;
 use super::admission::StatusPoll;
 use super::lost_calls::InterruptionReport;
 use super::orphaned_customers::OrphanAction;
+use crate::ari::cause::NORMAL;
 use crate::ari::{Channel, Request};
 use crate::call::{Call, CampaignDialling, NewPart, QueueEstimate};
 use crate::cluster::directory::{DialDecision, Directory, ErasedRecordings};
@@ -84,6 +85,8 @@ pub(super) enum BackgroundResult {
     /// The files of a call recording that a user has asked to hear. They are played in order on the
     /// channel `line`.
     PlaybackParts { line: String, parts: Vec<String> },
+    /// The user on this channel has lost the access that their monitoring or playback needs.
+    ListenerDenied(String),
     /// An outbound call that an agent dialled on the phone.
     AgentDialled(DialledCall),
     /// Whether the cluster allows the agent's outbound call.
@@ -245,6 +248,7 @@ impl Connector {
                 self.with_call(&contact, |call| call.on_recording_decision(part, prefix));
             }
             BackgroundResult::PlaybackParts { line, parts } => self.play_parts(&line, &parts),
+            BackgroundResult::ListenerDenied(line) => self.request(Request::hang_up(&line, NORMAL)),
             BackgroundResult::AgentDialled(dialled) => self.continue_outbound_call(dialled),
             BackgroundResult::OutboundVerdict { is_allowed: true, .. } => {}
             BackgroundResult::OutboundVerdict { contact, .. } => {
@@ -272,7 +276,7 @@ impl Connector {
             }
             BackgroundResult::ClusterStatus(poll) => self.on_cluster_status(&poll),
             BackgroundResult::FeatureCode { agent, phone, line, request } => {
-                self.execute_feature_code(&agent, phone, line, request)
+                self.execute_feature_code(&agent, phone, line, request, None)
             }
             BackgroundResult::Login(event) => self.on_login_event(event),
             BackgroundResult::FeatureCodeOutcome { line, succeeded } => {

@@ -17,6 +17,7 @@ mod erasures;
 mod external_pairs;
 mod inbound;
 mod ivr;
+mod listener_access;
 mod lost_calls;
 mod nodes;
 mod offline;
@@ -135,6 +136,8 @@ enum Scheduled {
     PollClusterStatus,
     /// Read which queues are closed, for their busy lamps.
     PollQueueClosures,
+    /// Check that the users who monitor calls or hear recordings still have access.
+    CheckListeners,
     /// Copy the recording with this name to the configured copy directory.
     CopyRecording(String),
     /// A timer of the IVR.
@@ -207,6 +210,7 @@ impl Connector {
         timeline.schedule(Instant::now(), Scheduled::PollClusterStatus);
         timeline.schedule(Instant::now(), Scheduled::Ivr(IvrEvent::PollFlows));
         timeline.schedule(Instant::now(), Scheduled::PollQueueClosures);
+        timeline.schedule(Instant::now(), Scheduled::CheckListeners);
         Ok(Self {
             streams: Streams::new(cluster.open_streams(config.waiting.cluster_timeout, &sides)),
             asterisk: Asterisk::new(&config),
@@ -467,6 +471,7 @@ impl Connector {
             Scheduled::ReadLookupRules => self.refresh_crm_rules(),
             Scheduled::PollClusterStatus => self.poll_cluster_status(),
             Scheduled::PollQueueClosures => self.poll_queue_closures(),
+            Scheduled::CheckListeners => self.check_listeners(),
             Scheduled::CopyRecording(name) => self.archive.copy(name),
             Scheduled::CloseStreams(since) => {
                 if !matches!(self.asterisk.state, AsteriskState::Connected) {

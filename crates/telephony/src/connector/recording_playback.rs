@@ -2,6 +2,7 @@
 
 use std::collections::HashMap;
 
+use proto::api::v1::CheckListenerRequest;
 use proto::stored::v1::ListenerPhone;
 use proto::stored::v1::contact_command::Command;
 use proto::stored::v1::contact_event::RecordingPlayed;
@@ -26,17 +27,23 @@ struct PlaybackRequest {
     /// The file name pattern of the call recording to play. Empty once playback has started.
     recording: String,
     requester: ListenRequester,
+    access: CheckListenerRequest,
 }
 
 impl PlaybackChannels {
-    /// Registers a request to play `recording` to a supervisor's phone, and returns the id for the
+    /// Registers a `request` to play a recording to a supervisor's phone, and returns the id for the
     /// channel to that phone. `started_at`, the connector's start time, keeps the id unique.
-    fn add(&mut self, started_at: u32, recording: String, requester: ListenRequester) -> String {
+    fn add(&mut self, started_at: u32, request: PlaybackRequest) -> String {
         self.id_counter += 1;
         // The start time keeps the id distinct from those of previous connectors.
         let line = format!("qc-player-{started_at}-{}", self.id_counter);
-        self.requests.insert(line.clone(), PlaybackRequest { recording, requester });
+        self.requests.insert(line.clone(), request);
         line
+    }
+
+    /// Returns each playback's channel id, with the request that checks its listener's access.
+    pub fn listener_checks(&self) -> impl Iterator<Item = (String, CheckListenerRequest)> {
+        self.requests.iter().map(|(line, request)| (line.clone(), request.access.clone()))
     }
 
     pub fn contains(&self, line: &str) -> bool {
@@ -74,7 +81,10 @@ impl Connector {
             return self.submit_phone_report(requester.report(ListenerPhone::Unreachable));
         };
         let variables = requester.variables("Recording <0>".to_owned());
-        let line = self.unowned.playbacks.add(self.context.started_at, place.to_owned(), requester);
+        let (principal, contact) = (played.principal, contact.to_owned());
+        let access = CheckListenerRequest { principal, contact, is_playback: true };
+        let playback = PlaybackRequest { recording: place.to_owned(), requester, access };
+        let line = self.unowned.playbacks.add(self.context.started_at, playback);
         let application = config.asterisk.application.clone();
         let request = Request::create(&line, &endpoint, &application, "player", None, &variables);
         let number = self.asterisk.link.request(&line, request);
@@ -177,7 +187,8 @@ mod tests {
         let mut players = PlaybackChannels::default();
         let add = |players: &mut PlaybackChannels| {
             let requester = ListenRequester::new("pbx1-1.0", Default::default(), "kyiv");
-            players.add(1_000, "2026-12-21/pbx1-1.0".to_owned(), requester)
+            let (recording, access) = ("2026-12-21/pbx1-1.0".to_owned(), Default::default());
+            players.add(1_000, PlaybackRequest { recording, requester, access })
         };
         let line = add(&mut players);
         players.on_asterisk_lost();

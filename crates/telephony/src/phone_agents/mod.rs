@@ -91,6 +91,8 @@ struct PhoneRequest {
     /// The id of the Asterisk channel on which the agent is waiting for the result. `None` if the
     /// request came from the connector rather than from the keypad.
     line: Option<String>,
+    /// Identifies the PIN that was entered for this request, if any.
+    pin_set_at_ms: Option<u64>,
 }
 
 /// A handle for sending keypad requests to a phone-only agent's session task.
@@ -146,17 +148,20 @@ impl PhoneAgents {
     /// `channel` is the Asterisk channel on which the agent is waiting, if any. The result for that
     /// channel is reported as an [`Outcome`](PhoneAgentEvent::Outcome) event. Logging out and
     /// ending wrap-up need an existing session; without one, this returns `false`.
+    /// `pin_set_at_ms` comes from the cluster's verdict on the login, if it took a PIN.
     pub fn submit(
         &mut self,
         agent: &str,
         phone: stored::Phone,
         request: KeypadRequest,
         channel: Option<String>,
+        pin_set_at_ms: Option<u64>,
     ) -> bool {
         if request == KeypadRequest::Ready {
             self.evict_other_agent(agent, &phone);
         }
-        let phone_request = PhoneRequest { request, phone: phone.clone(), line: channel };
+        let phone_request =
+            PhoneRequest { request, phone: phone.clone(), line: channel, pin_set_at_ms };
         let phone_request = match self.sessions.get_mut(agent) {
             None => phone_request,
             Some(handle) => {
@@ -179,6 +184,7 @@ impl PhoneAgents {
         let handle = SessionHandle { phone: phone.name.clone(), requests };
         let (endpoints, placement) = (self.endpoints.subscribe(), self.placement.clone());
         let session = PhoneSession::new(agent, phone, endpoints, placement, self.events.clone());
+        let session = PhoneSession { pin_set_at_ms, ..session };
         tokio::spawn(session.run(wished, self.failover.subscribe()));
         self.sessions.insert(agent.to_owned(), handle);
         true
@@ -188,8 +194,12 @@ impl PhoneAgents {
     fn evict_other_agent(&self, new_agent: &str, phone: &stored::Phone) {
         let others = self.sessions.iter().filter(|(agent, _)| *agent != new_agent);
         for (_, handle) in others.filter(|(_, handle)| handle.phone == phone.name) {
-            let phone_request =
-                PhoneRequest { request: KeypadRequest::LogOut, phone: phone.clone(), line: None };
+            let phone_request = PhoneRequest {
+                request: KeypadRequest::LogOut,
+                phone: phone.clone(),
+                line: None,
+                pin_set_at_ms: None,
+            };
             // An error means that the session has ended.
             let _ = handle.requests.send(phone_request);
         }
@@ -234,6 +244,9 @@ impl PhoneAgents {
 struct PhoneSession {
     agent: String,
     phone: stored::Phone,
+    /// Identifies the PIN that was last entered. After a logout, the cluster registers another
+    /// agent's phone again only while that PIN is valid.
+    pin_set_at_ms: Option<u64>,
     endpoints: watch::Receiver<Vec<Endpoint>>,
     placement: watch::Receiver<Placement>,
     desktop: Desktop,
@@ -273,6 +286,7 @@ impl PhoneSession {
         Self {
             agent: agent.to_owned(),
             phone,
+            pin_set_at_ms: None,
             endpoints,
             placement,
             desktop,
@@ -340,8 +354,8 @@ impl PhoneSession {
     /// registered as phone-only, so answering the phone accepts the offer.
     fn register_phone(&mut self) {
         self.is_phone_registered = None;
-        let phone = Some(self.phone.clone());
-        self.submit(Request::UsePhone(UsePhone { phone, alone: true }));
+        let (phone, pin_set_at_ms) = (Some(self.phone.clone()), self.pin_set_at_ms);
+        self.submit(Request::UsePhone(UsePhone { phone, alone: true, pin_set_at_ms }));
     }
 
     fn submit(&mut self, request: Request) -> Option<u64> {
@@ -366,7 +380,8 @@ impl PhoneSession {
     }
 
     fn execute(&mut self, phone_request: PhoneRequest) {
-        let PhoneRequest { request, phone, line } = phone_request;
+        let PhoneRequest { request, phone, line, pin_set_at_ms } = phone_request;
+        self.pin_set_at_ms = pin_set_at_ms.or(self.pin_set_at_ms);
         match request {
             KeypadRequest::Ready => self.make_ready(phone, line),
             KeypadRequest::Break(reason) => {

@@ -17,7 +17,12 @@ fn session() -> (PhoneSession, mpsc::UnboundedReceiver<PhoneAgentEvent>) {
 }
 
 fn submit(session: &mut PhoneSession, request: KeypadRequest, phone: &str, line: &str) {
-    session.execute(PhoneRequest { request, phone: at(phone), line: Some(line.into()) });
+    session.execute(PhoneRequest {
+        request,
+        phone: at(phone),
+        line: Some(line.into()),
+        pin_set_at_ms: None,
+    });
 }
 
 fn opened() -> DesktopUpdate {
@@ -39,7 +44,7 @@ fn registration_reply(
     result: Result<Committed, ClientError>,
 ) -> DesktopUpdate {
     let phone = Some(session.phone.clone());
-    let request = Request::UsePhone(UsePhone { phone, alone: true });
+    let request = Request::UsePhone(UsePhone { phone, alone: true, pin_set_at_ms: None });
     DesktopUpdate::Answered { tag, request, result }
 }
 
@@ -91,7 +96,7 @@ fn login_logs_out_previous_agent_on_same_phone() {
             .insert(agent.into(), SessionHandle { phone: format!("{agent}s"), requests });
         wished
     });
-    assert!(agents.submit("anna", at("boryss"), KeypadRequest::Ready, Some("line".into())));
+    assert!(agents.submit("anna", at("boryss"), KeypadRequest::Ready, Some("line".into()), None));
     assert!(anna.try_recv().is_ok_and(|received| received.request == KeypadRequest::Ready));
     assert!(borys.try_recv().is_ok_and(|received| received.request == KeypadRequest::LogOut));
     assert_eq!(agents.agent_at("annas"), None);

@@ -139,7 +139,7 @@ impl Crm {
                 self.numbers.centre.update(rules.numbers, rules.allowed_prefixes);
                 let mut all = rules.cards.iter().filter_map(|card| card.rules.as_ref());
                 let has_lookups = all.any(|rules| rules.look_up.is_some());
-                // A cluster whose CA key is offline never provides the secret.
+                // The first read creates the secret, which takes a quorum.
                 let is_late =
                     has_lookups && timeout(SECRET_WAIT, self.signer.refresh(client)).await.is_err();
                 self.update_rules(rules.cards);

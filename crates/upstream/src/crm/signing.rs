@@ -10,7 +10,7 @@ use tokio::time::timeout;
 
 use crate::outbound::Secret;
 
-/// The client would otherwise retry every node that lacks the CA key until its own deadline.
+/// The client would otherwise retry a cluster without a quorum until its own deadline.
 const READ_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// Signs lookups with the secret in `gateway.toml`, or else with the cluster's.

@@ -1,14 +1,15 @@
 //! The `PhonePins` service, which hashes and verifies agents' PINs, so that their digits never
-//! enter the log.
+//! enter the log. It also decides on connectors' logins and listeners.
 
 use std::sync::Arc;
 
+use acd::Centre;
 use acd::codec::command_to_stored;
 use acd::command::Submission;
 use acd::config::{Phone, PhoneName};
 use acd::features::phone_access::limits::{FAILURES_BEFORE_LOCK, PIN_DIGITS_MAX, PIN_DIGITS_MIN};
 use acd::features::phone_access::{PhoneLogin, PhonePin, PhonePinCommand};
-use acd::ids::{AgentId, PrincipalId, SiteId};
+use acd::ids::{AgentId, ContactId, PrincipalId, SiteId};
 use acd::rejection::Rejection;
 use acd::roles::Role::{Admin, Agent, Gateway, Operator};
 use acd::roles::Roles;
@@ -50,6 +51,7 @@ pub(super) const METHODS: &[Method] = &[
     Method::new("/quorumcall.api.v1.PhonePins/Clear", AnyOf(&[Admin, Agent]), Commands)
         .administrative(),
     Method::new("/quorumcall.api.v1.PhonePins/CheckLogin", AnyOf(&[Gateway]), Irrelevant),
+    Method::new("/quorumcall.api.v1.PhonePins/CheckListener", AnyOf(&[Gateway]), Irrelevant),
 ];
 pub(super) const SECTIONS: &[SessionSection] = &[];
 pub(super) const GAUGES: &[StateGauge] = &[];
@@ -125,7 +127,10 @@ impl<RT: AsyncRuntime> PhonePinsService<RT> {
         &self,
         connector: PrincipalId,
         request: api::CheckPhoneLoginRequest,
-    ) -> Result<Verdict, Status> {
+    ) -> Result<api::CheckPhoneLoginResponse, Status> {
+        let without_pin = |verdict: Verdict| {
+            Ok(api::CheckPhoneLoginResponse { verdict: verdict.into(), pin_set_at_ms: None })
+        };
         let api::CheckPhoneLoginRequest { agent, phone, pin: entered } = request;
         let (agent, phone) = (parse_agent(&agent)?, phone.unwrap_or_default());
         let name = PhoneName::new(&phone.name).map_err(invalid)?;
@@ -135,19 +140,20 @@ impl<RT: AsyncRuntime> PhonePinsService<RT> {
         let is_own_phone =
             node.state().view().centre().phone_login(&agent, &phone) == PhoneLogin::OwnPhone;
         if is_own_phone {
-            return Ok(Verdict::Allowed);
+            return without_pin(Verdict::Allowed);
         }
         let pin = match node.catch_up().await?.centre().phone_login(&agent, &phone) {
-            PhoneLogin::OwnPhone | PhoneLogin::Allowed => return Ok(Verdict::Allowed),
-            PhoneLogin::PinLocked => return Ok(Verdict::PinLocked),
-            PhoneLogin::NoPin => return Ok(Verdict::NoPin),
-            PhoneLogin::Inactive => return Ok(Verdict::Inactive),
+            PhoneLogin::OwnPhone | PhoneLogin::Allowed => return without_pin(Verdict::Allowed),
+            PhoneLogin::PinLocked => return without_pin(Verdict::PinLocked),
+            PhoneLogin::NoPin => return without_pin(Verdict::NoPin),
+            PhoneLogin::Inactive => return without_pin(Verdict::Inactive),
             PhoneLogin::NeedsPin(pin) => pin.clone(),
         };
-        match entered {
-            Some(entered) => self.verify(connector, pin, phone, entered).await,
-            None => Ok(Verdict::PinRequired),
-        }
+        let Some(entered) = entered else { return without_pin(Verdict::PinRequired) };
+        let set_at_ms = pin.set_at.0;
+        let verdict = self.verify(connector, pin, phone, entered).await?;
+        let pin_set_at_ms = (verdict == Verdict::Allowed).then_some(set_at_ms);
+        Ok(api::CheckPhoneLoginResponse { verdict: verdict.into(), pin_set_at_ms })
     }
 }
 
@@ -211,8 +217,24 @@ impl<RT: AsyncRuntime> PhonePins for PhonePinsService<RT> {
         message: Request<api::CheckPhoneLoginRequest>,
     ) -> Result<Response<api::CheckPhoneLoginResponse>, Status> {
         let connector = authenticated_caller(&message)?.principal;
-        let verdict = self.decide_login(connector, message.into_inner()).await?;
-        Ok(Response::new(api::CheckPhoneLoginResponse { verdict: verdict.into() }))
+        Ok(Response::new(self.decide_login(connector, message.into_inner()).await?))
+    }
+
+    async fn check_listener(
+        &self,
+        message: Request<api::CheckListenerRequest>,
+    ) -> Result<Response<api::CheckListenerResponse>, Status> {
+        let api::CheckListenerRequest { principal, contact, is_playback } = message.into_inner();
+        let principal = PrincipalId::new(&principal).map_err(invalid)?;
+        let contact = ContactId::new(&contact).map_err(invalid)?;
+        let may_listen = if is_playback { Centre::may_hear_recording } else { Centre::may_monitor };
+        let node = &self.context.node;
+        let mut is_allowed = may_listen(node.state().view().centre(), &principal, &contact);
+        if !is_allowed {
+            // This node may not have applied the grant yet.
+            is_allowed = may_listen(node.catch_up().await?.centre(), &principal, &contact);
+        }
+        Ok(Response::new(api::CheckListenerResponse { is_allowed }))
     }
 }
 

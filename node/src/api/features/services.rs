@@ -2,32 +2,37 @@
 
 use std::time::Duration;
 
+use acd::command::{AccessKind, OperationsCommand, Submission};
 use acd::event::SiteState;
 use acd::features::service_health::{GatewayHealth, ServiceKind};
 use acd::ids::{PrincipalId, SiteId};
 use acd::level;
 use acd::rejection::Rejection;
 use acd::roles::Role::{Admin, Gateway, Operator};
+use acd::time::LogTime;
+use data_encoding::BASE64;
 use openraft_rt::AsyncRuntime;
 use proto::api::v1 as api;
 use proto::api::v1::services_server::{Services, ServicesServer};
 use proto::peer::v1::RelayServiceReportRequest;
 use proto::stored::v1::submission::Command as Group;
+use rand::RngExt;
 use tonic::{Request, Response, Status};
 
 use super::StateGauge;
 use crate::api::auth::permissions::AccessRule::AnyOf;
 use crate::api::auth::permissions::ScopePolicy::{Commands, Denied, Irrelevant};
 use crate::api::auth::permissions::{ApiKeyUse, Method, READERS};
-use crate::api::common::ca_key::load_ca;
 use crate::api::common::intake::{MESSAGE_BYTES_MAX, authenticated_caller};
 use crate::api::context::ServiceContext;
 use crate::api::reads::service::Viewer;
 use crate::errors;
+use crate::identity::sha256;
 use crate::peers::service_reports::{ProcessReport, merge_services};
 use crate::raft::NodeId;
-use crate::rpc::Routes;
+use crate::rpc::{Caller, Routes};
 use crate::streams::SessionSection;
+use crate::submit::{Answer, describe_auth_origin};
 
 const RELAY_TIMEOUT: Duration = Duration::from_secs(2);
 
@@ -80,6 +85,46 @@ impl<RT: AsyncRuntime> ServiceHealthApi<RT> {
         node.own_vitals().service_reports.record::<RT>(principal.clone(), report, node.now())
     }
 
+    /// Returns the lookup key, creating it on first use. The audit log records the creation and every
+    /// read by an admin, but not the periodic reads of gateways.
+    async fn read_lookup_key(&self, caller: Caller) -> Result<u128, Status> {
+        let node = &self.0.node;
+        let read = {
+            let view = node.state().view();
+            let centre = view.centre();
+            let (now, needs) = (centre.version(), level::CALL_PRIVACY);
+            if now < needs {
+                let rejection = Rejection::NeedsUpgrade { now, needs };
+                return Err(errors::failed_precondition(errors::rejection(&rejection)));
+            }
+            let is_admin = centre.roles_of(&caller.principal).contains(Admin);
+            if let Some(key) = centre.lookup_key().filter(|_| !is_admin) {
+                return Ok(key);
+            }
+            let command = OperationsCommand::Access {
+                kind: AccessKind::LookupSecret,
+                contact: None,
+                filter: Vec::new(),
+                count: 1,
+                key: centre.lookup_key().is_none().then(|| RT::thread_rng().random()),
+                at: LogTime(node.wall_ms()),
+            };
+            let way = describe_auth_origin(centre, &caller);
+            Submission { way, ..Submission::new(caller.principal, command.into()) }
+        };
+        match node.router().call(&read).await {
+            Answer::Committed { .. } => {}
+            Answer::Rejected { message, .. } => {
+                return Err(errors::failed_precondition(errors::relayed(message)));
+            }
+            Answer::Unavailable { message, .. } | Answer::Unknown { message } => {
+                return Err(errors::unavailable(errors::relayed(message)));
+            }
+        }
+        let key = node.catch_up().await?.centre().lookup_key();
+        key.ok_or_else(|| errors::internal("the lookup key is missing after its creation"))
+    }
+
     async fn relay(&self, leader: NodeId, request: RelayServiceReportRequest) {
         let node = &self.0.node;
         let Some(member) = node.directory().get(leader) else { return };
@@ -93,9 +138,11 @@ impl<RT: AsyncRuntime> ServiceHealthApi<RT> {
 impl<RT: AsyncRuntime> Services for ServiceHealthApi<RT> {
     async fn get_lookup_secret(
         &self,
-        _: Request<api::GetLookupSecretRequest>,
+        message: Request<api::GetLookupSecretRequest>,
     ) -> Result<Response<api::LookupSecret>, Status> {
-        let secret = load_ca::<RT>(&self.0.secret_store).await?.lookup_secret();
+        let key = self.read_lookup_key(authenticated_caller(&message)?).await?;
+        let secret = sha256(&[b"quorumcall CRM lookups", &key.to_be_bytes()]);
+        let secret = format!("whsec_{}", BASE64.encode(&secret));
         Ok(Response::new(api::LookupSecret { secret }))
     }
 
@@ -182,7 +229,6 @@ fn gateway_status(gateway: &GatewayHealth, processes: &[ProcessReport]) -> api::
 #[cfg(test)]
 mod tests {
     use acd::features::service_health::{ServiceHealth, ServiceName, ServiceState};
-    use acd::time::LogTime;
 
     use super::*;
 

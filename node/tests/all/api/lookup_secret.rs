@@ -1,10 +1,12 @@
 //! The secret that signs CRM lookups.
 
 use acd::roles::Role;
-use proto::api::v1::GetLookupSecretRequest;
+use proto::api::v1::reads_client::ReadsClient;
 use proto::api::v1::services_client::ServicesClient;
+use proto::api::v1::{GetLookupSecretRequest, ListAuditRequest};
 use tonic::Code;
 
+use super::centre::with_retry;
 use crate::common::*;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -23,4 +25,15 @@ async fn only_admins_and_gateways_read_the_lookup_secret() {
     assert!(secret.starts_with("whsec_") && secret.len() == 50);
     assert_eq!(read("desk").await, Ok(secret));
     assert_eq!(read("olha").await, Err(Code::PermissionDenied));
+
+    let reads = ReadsClient::with_origin(cluster.channel(1, &cluster.identity(ADMIN)), origin());
+    let request = ListAuditRequest { linearizable: true, ..Default::default() };
+    let audit = with_retry(async || reads.clone().list_audit(request.clone()).await).await;
+    let entries = audit
+        .entries
+        .into_iter()
+        .map(|entry| acd::codec::audit_record_from_stored(entry.record.unwrap()).unwrap());
+    let readers =
+        entries.filter(|entry| entry.command.metadata().name == Some("webhook lookup-secret"));
+    assert_eq!(readers.map(|entry| entry.principal).collect::<Vec<_>>(), [principal(ADMIN)]);
 }

@@ -183,7 +183,7 @@ async fn logout_during_conversation_is_rejected() {
         matches!(&answer, Answer::Rejected { code, .. } if code == "invalid-label"),
         "{answer:?}"
     );
-    let answer = anna.request(Ask::UsePhone(UsePhone { phone: None, alone: true })).await;
+    let answer = anna.request(Ask::UsePhone(UsePhone { alone: true, ..UsePhone::default() })).await;
     assert!(
         matches!(&answer, Answer::Rejected { code, .. } if code == "invalid-config"),
         "the agent has none configured: {answer:?}"

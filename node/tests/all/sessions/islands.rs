@@ -603,3 +603,15 @@ async fn connectors_keep_calls_if_partition_recurs_between_merges() {
     }
     assert_eq!(read(&cluster, 1, |centre| centre.counts().0), 2, "each contact appears once");
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn hot_desking_on_an_island_needs_the_pin() {
+    let cluster = setup_centre(&["anna"]).await;
+    enable_island_mode(&cluster).await;
+    hot_desks::set_annas_pin(&cluster).await;
+    partition_kyiv(&cluster).await;
+    let island = island_origin(start_island(&cluster, 1).await);
+    assert!(hot_desks::log_in_at_hot_desk(&cluster, island.clone(), None).await.is_none());
+    let entered = hot_desks::enter_pin(&cluster, island.clone()).await;
+    assert!(hot_desks::log_in_at_hot_desk(&cluster, island, entered).await.is_some());
+}

@@ -2,6 +2,7 @@
 
 mod agents;
 mod calls;
+mod hot_desks;
 mod ingresses;
 mod islands;
 mod keypad;

@@ -70,6 +70,7 @@ impl Centre {
             return Err(unknown_object("SSO binding", principal.as_str()));
         }
         self.drop_binding(&principal);
+        self.reset_phone_pin(&principal);
         self.events.push(Event::Identity { principal, revoked: true });
         Ok(Reply::Done)
     }

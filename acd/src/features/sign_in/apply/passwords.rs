@@ -78,6 +78,9 @@ impl Centre {
         let count = self.features.sign_in.passwords.len() + usize::from(is_first);
         limit("passwords of people", count, limits::PASSWORDS_MAX)?;
         self.drop_password(principal);
+        if !is_first {
+            self.reset_phone_pin(principal);
+        }
         let (principal, chosen) = (principal.clone(), self.clocks.now);
         self.features.sign_in.passwords.insert(Password {
             principal: principal.clone(),
@@ -98,6 +101,7 @@ impl Centre {
             return Err(unknown_object("password of", principal.as_str()));
         }
         self.drop_password(principal);
+        self.reset_phone_pin(principal);
         self.events.push(Event::Identity { principal: principal.clone(), revoked: true });
         Ok(Reply::Done)
     }

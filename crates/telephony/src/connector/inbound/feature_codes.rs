@@ -150,10 +150,12 @@ impl Connector {
         phone: String,
         channel_id: Option<String>,
         request: KeypadRequest,
+        pin_set_at_ms: Option<u64>,
     ) {
         let site = self.context.config.site.as_str().to_owned();
         let phone = stored::Phone { name: phone, site };
-        let is_taken = self.phones.agents.submit(agent, phone, request, channel_id.clone());
+        let is_taken =
+            self.phones.agents.submit(agent, phone, request, channel_id.clone(), pin_set_at_ms);
         if let Some(channel_id) = channel_id.filter(|_| !is_taken) {
             self.answer_feature_code(channel_id, false);
         }

@@ -7,8 +7,8 @@ use std::collections::HashMap;
 use std::time::Duration;
 
 use acd::features::phone_access::limits::PIN_DIGITS_MAX;
-use proto::api::v1::CheckPhoneLoginRequest;
 use proto::api::v1::check_phone_login_response::Verdict;
+use proto::api::v1::{CheckPhoneLoginRequest, CheckPhoneLoginResponse};
 use proto::stored::v1 as stored;
 use tokio::time::{sleep, timeout};
 
@@ -48,8 +48,8 @@ impl PhoneLogin {
 pub(in crate::connector) enum LoginEvent {
     /// The agent is identified, and the cluster must now decide.
     Requested(PhoneLogin),
-    /// The cluster's verdict, or `Unspecified` if the request failed.
-    Decided(PhoneLogin, Verdict),
+    /// The cluster's decision. Its verdict is `Unspecified` if the request failed.
+    Decided(PhoneLogin, CheckPhoneLoginResponse),
     /// The time for entering a PIN on this channel has passed.
     TimedOut(String),
 }
@@ -62,7 +62,7 @@ impl Connector {
     pub(in crate::connector) fn on_login_event(&mut self, event: LoginEvent) {
         match event {
             LoginEvent::Requested(login) => self.check_login(login, None),
-            LoginEvent::Decided(login, verdict) => self.on_login_verdict(login, verdict),
+            LoginEvent::Decided(login, decision) => self.on_login_decision(login, decision),
             LoginEvent::TimedOut(line) => {
                 self.unowned.pin_entries.0.remove(&line);
                 self.answer_feature_code(line, false);
@@ -76,26 +76,33 @@ impl Connector {
         let request = CheckPhoneLoginRequest { agent: login.agent.clone(), phone, pin };
         let client = self.cluster.client.clone();
         self.spawn_request(async move {
-            let verdict = match timeout(REQUEST_TIMEOUT, client.check_phone_login(request)).await {
-                Ok(Ok(verdict)) => verdict,
+            let decision = match timeout(REQUEST_TIMEOUT, client.check_phone_login(request)).await {
+                Ok(Ok(decision)) => decision,
                 Ok(Err(error)) => {
                     tracing::warn!(agent = login.agent, %error, "phone login check failed");
-                    Verdict::Unspecified
+                    CheckPhoneLoginResponse::default()
                 }
                 Err(_) => {
                     tracing::warn!(agent = login.agent, "phone login check timed out");
-                    Verdict::Unspecified
+                    CheckPhoneLoginResponse::default()
                 }
             };
-            Some(BackgroundResult::Login(LoginEvent::Decided(login, verdict)))
+            Some(BackgroundResult::Login(LoginEvent::Decided(login, decision)))
         });
     }
 
-    fn on_login_verdict(&mut self, login: PhoneLogin, verdict: Verdict) {
+    fn on_login_decision(&mut self, login: PhoneLogin, decision: CheckPhoneLoginResponse) {
+        let verdict = decision.verdict();
         match verdict {
             Verdict::Allowed => {
                 let PhoneLogin { agent, phone, line, request, .. } = login;
-                self.execute_feature_code(&agent, phone, Some(line), request);
+                self.execute_feature_code(
+                    &agent,
+                    phone,
+                    Some(line),
+                    request,
+                    decision.pin_set_at_ms,
+                );
             }
             Verdict::PinRequired if login.prompts == 0 => {
                 let line = login.line.clone();

@@ -179,6 +179,7 @@ const COVERAGE: &[(&str, &[Way])] = &[
     ("PhonePinCommand.clear_pin", &[Way::PhoneWithPin]),
     ("PhonePinCommand.record_attempt", &[Way::PhoneWithPin]),
     ("PhonePinCommand.set_pin", &[Way::PhoneWithPin]),
+    ("PhonePins.CheckListener", &[]),
     ("PhonePins.CheckLogin", &[Way::OwnPhone, Way::PhoneWithPin]),
     ("PhonePins.Clear", &[Way::PhoneWithPin]),
     ("PhonePins.Get", &[]),

@@ -354,7 +354,8 @@ impl<'a> User<'a> {
     async fn open_desktop(&mut self, phone: Option<stored::Phone>) -> bool {
         let has_phone = phone.is_some();
         let open = DesktopCommand::Open(Open { agent: self.name.clone() });
-        let use_phone = DesktopCommand::UsePhone(UsePhone { phone, alone: true });
+        let use_phone =
+            DesktopCommand::UsePhone(UsePhone { phone, alone: true, pin_set_at_ms: None });
         let commands = [open].into_iter().chain(has_phone.then_some(use_phone));
         let requests: Vec<_> =
             commands.map(|it| api::DesktopRequest { tag: 1, request: Some(it) }).collect();

@@ -144,7 +144,10 @@ fn desktop_agent_takes_calls_at_hot_desk_and_home() {
         for (name, phone, voice) in [("borys", &borys, "borys"), ("+380441112233", &home, "home")] {
             let desk_phone = stored::Phone { name: name.to_owned(), site: "kyiv".to_owned() };
             at_anna
-                .request_ok(Request::UsePhone(UsePhone { phone: Some(desk_phone), alone: false }))
+                .request_ok(Request::UsePhone(UsePhone {
+                    phone: Some(desk_phone),
+                    ..UsePhone::default()
+                }))
                 .await;
             let call = ann.call("600");
             at_anna.accept().await;
@@ -160,13 +163,16 @@ fn desktop_agent_takes_calls_at_hot_desk_and_home() {
         // in.
         let desk_phone = stored::Phone { name: "borys".to_owned(), site: "kyiv".to_owned() };
         at_anna
-            .request_ok(Request::UsePhone(UsePhone { phone: Some(desk_phone), alone: false }))
+            .request_ok(Request::UsePhone(UsePhone {
+                phone: Some(desk_phone),
+                ..UsePhone::default()
+            }))
             .await;
         let call = ann.call("600");
         at_anna.accept().await;
         borys.next_incoming_call().await.answer();
         call.until_hears("borys").await;
-        at_anna.request_ok(Request::UsePhone(UsePhone { phone: None, alone: false })).await;
+        at_anna.request_ok(Request::UsePhone(UsePhone::default())).await;
         let mut at_borys = TestDesktop::log_in(&centre, "borys").await;
         let next = oleh.call("601");
         next.until_hears("music").await;

@@ -54,6 +54,16 @@ fn supervisor_monitors_whispers_and_barges_from_phone() {
             monitor_leg.until_ended().await;
             annas.until_hears("ann").await;
         }
+        // Losing the role ends the supervisor's call, but not the customer's.
+        centre.must_succeed(&listen);
+        let monitor_leg = vira.next_incoming_call().await;
+        monitor_leg.answer();
+        monitor_leg.until_hears("ann+anna").await;
+        centre.apply(
+            "[[principal]]\nid = \"operator\"\nroles = [\"viewer\", \"operator\", \"admin\"]\n",
+        );
+        monitor_leg.until_ended().await;
+        call.until_hears("anna").await;
         call.hang_up();
         annas.until_ended().await;
     });
