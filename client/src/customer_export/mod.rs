@@ -8,7 +8,9 @@ mod contacts;
 mod quality;
 
 use std::collections::BTreeSet;
+use std::ops::RangeInclusive;
 
+use acd::customer_id::{plain, without_fillers};
 use acd::features::conversations::INBOX_ATTRIBUTE;
 use proto::api::v1 as api;
 use schemars::JsonSchema;
@@ -25,6 +27,8 @@ use crate::{Bearer, Client, ClientError, Export, Question};
 
 const PAGE_CONTACTS: u32 = 1_000;
 const PAGE_MESSAGES: u32 = 200;
+/// The length of a phone number that lacks its `+`.
+const NUMBER_DIGITS: RangeInclusive<usize> = 7..=15;
 /// The attribute of a conversation whose sender has only claimed the customer's address.
 const UNVERIFIED_ATTRIBUTE: &str = "unverified";
 
@@ -43,6 +47,8 @@ pub enum ExportGap {
     CampaignRows,
     /// The comments of a pending calibration are hidden from the caller.
     ReviewComments,
+    /// Nothing matches a number without a country code, and the centre has no country to add.
+    CountryCode,
 }
 
 impl ExportGap {
@@ -54,6 +60,7 @@ impl ExportGap {
             Self::Transcripts => "transcripts",
             Self::CampaignRows => "campaign-rows",
             Self::ReviewComments => "review-comments",
+            Self::CountryCode => "country-code",
         }
     }
 }
@@ -135,6 +142,7 @@ impl CustomerExport {
         export.tolerate_outage(added)?;
         let added = export.add_quality(source).await;
         export.tolerate_outage(added)?;
+        export.check_country_code(source).await;
         export.separate_unverified();
         export.incomplete = !export.gaps.is_empty();
         Ok(export)
@@ -241,6 +249,23 @@ impl CustomerExport {
             if request.after.is_none() {
                 return Ok(());
             }
+        }
+    }
+
+    /// Keeps an empty export from claiming that no data is held, if only the number's form differs.
+    async fn check_country_code(&mut self, source: Source<'_>) {
+        let digits = without_fillers(&plain(source.customer));
+        let is_national =
+            NUMBER_DIGITS.contains(&digits.len()) && digits.bytes().all(|it| it.is_ascii_digit());
+        let is_empty = self.own.contacts.is_empty()
+            && self.own.live.is_empty()
+            && self.campaign_rows.is_empty()
+            && self.call_transcripts.is_empty();
+        if is_national && is_empty {
+            // A plan that cannot be read leaves the same doubt as none.
+            let response = source.query(api::ListCampaignsRequest::default()).await;
+            let has_country = response.is_ok_and(|it| it.number_plan.is_some());
+            self.add_gap_if(!has_country, ExportGap::CountryCode);
         }
     }
 

@@ -7,6 +7,7 @@ export-destination-unusable = cannot export to { $destination }
 export-digests-timeout-cause = after an hour, the node is still reading its records or erasing a customer
 export-digests-timeout-remedy = run the command again; the node continues where it stopped
 export-gap-campaign-rows = the customer's rows in campaigns' lists need the role supervisor or admin, and an upgraded node
+export-gap-country-code = nothing matches this number, and the centre has no country with which to complete it; enter it with + and the country code
 export-gap-records = records may be missing, because a site is unreachable, has not merged its contacts, or has lost records
 export-gap-review-comments = the comments of a review are hidden from you until its calibration ends
 export-gap-scope = your roles cover only a part of the centre

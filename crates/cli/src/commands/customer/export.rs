@@ -70,5 +70,28 @@ fn describe_gap(gap: ExportGap) -> &'static str {
         ExportGap::Transcripts => tr!("export-gap-transcripts"),
         ExportGap::CampaignRows => tr!("export-gap-campaign-rows"),
         ExportGap::ReviewComments => tr!("export-gap-review-comments"),
+        ExportGap::CountryCode => tr!("export-gap-country-code"),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use test_node::TestNode;
+
+    use crate::testing::RunCli;
+
+    #[test]
+    fn empty_export_of_a_national_number_fails_without_a_country() {
+        let node = TestNode::start();
+        for national in ["0671234567", "(067) 123-45-67", "380671234567"] {
+            let failed = node.run(&["customer", "export", national]);
+            assert_eq!(failed.error(), "E-EXPORT-INCOMPLETE");
+            assert!(failed.err.contains("country code"), "{}", failed.err);
+        }
+        let accepted = node.run(&["customer", "export", "0671234567", "--allow-incomplete"]);
+        assert_eq!(accepted.assert_ok().json()["gaps"], serde_json::json!(["country-code"]));
+        for exact in ["+380671234567", "C-1234567", "1234"] {
+            node.run(&["customer", "export", exact]).assert_ok();
+        }
     }
 }
