@@ -85,6 +85,8 @@ struct ErasurePlan {
     /// Whether a restore or a damaged file may hide recordings from the erasure. `null` if unknown,
     /// for example because the caller is not an admin.
     recordings_may_remain: Option<bool>,
+    /// The customer's other IDs, whose data is counted and erased too.
+    linked_customers: Vec<String>,
     /// If the customer has no contacts: recent numbers that end with the same digits.
     similar: BTreeSet<String>,
 }
@@ -104,6 +106,7 @@ struct Found {
     live: usize,
     conversations: usize,
     incomplete: bool,
+    linked_customers: Vec<String>,
 }
 
 impl Found {
@@ -199,7 +202,7 @@ async fn preview(
     let customer = parse_customer(&customer)?;
     let found = find_contacts(&context, customer).await?;
     let revision = found.revision();
-    let Found { closed, live, conversations, incomplete } = found;
+    let Found { closed, live, conversations, incomplete, linked_customers } = found;
     let similar = match closed.is_empty() && live == 0 {
         true => similar_numbers(&context, customer).await?,
         false => BTreeSet::new(),
@@ -214,6 +217,7 @@ async fn preview(
         last_contact_at: times.max().and_then(format_time),
         incomplete,
         recordings_may_remain: may_hide_recordings(&context).await,
+        linked_customers,
         similar,
     }))
 }
@@ -295,6 +299,7 @@ async fn search(
         };
         found.conversations = found.conversations.max(page.live.iter().filter(has_inbox).count());
         found.incomplete |= page.incomplete;
+        found.linked_customers = page.linked_customers;
         request.after = page.next;
         if request.after.is_none() {
             return Ok(found);

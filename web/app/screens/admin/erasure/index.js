@@ -7,7 +7,7 @@ import {toastError} from '../../../components/toast.js'
 import {button, card} from '../../../components/widgets.js'
 import {ApiError, change, describeError, get, post} from '../../../core/api.js'
 import {h, patch} from '../../../core/dom.js'
-import {formatDateTime, formatNumber} from '../../../core/format.js'
+import {formatDateTime, formatNumber, isolate} from '../../../core/format.js'
 import {t} from '../../../core/i18n.js'
 import {callout, facts, inputValue, planOf, saveFile} from '../section.js'
 import {exportControls} from './export.js'
@@ -26,7 +26,7 @@ const readPlan = customer => post('/v1/admin/erasures/preview', {customer})
  */
 function planView(customer, plan) {
   const {contacts, recordings, live, conversations, incomplete} = plan
-  const {last_contact_at: last, recordings_may_remain: mayRemain} = plan
+  const {last_contact_at: last, recordings_may_remain: mayRemain, linked_customers: linked = []} = plan
   return h(
     'div',
     {class: 'stack'},
@@ -37,6 +37,7 @@ function planView(customer, plan) {
       [t('admin-live-contacts'), formatNumber(live)],
       [t('admin-last-contact'), last && formatDateTime(last)],
     ]),
+    linked.length > 0 && callout(t('admin-erasure-linked', {ids: linked.map(isolate).join(', ')}), 'warn'),
     contacts + live === 0 && callout(t('admin-erasure-no-records'), 'warn'),
     incomplete && callout(t('admin-erasure-incomplete'), 'warn'),
     mayRemain !== false && callout(t('admin-erasure-recordings-may-remain'), 'warn'),

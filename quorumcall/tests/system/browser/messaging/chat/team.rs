@@ -65,6 +65,14 @@ fn missed_chat_is_answered_linked_and_taken_over() {
     widget.wait_for_text("Lead");
     assert_eq!(widget.transcript(3)[2], "Sorry that we missed you");
 
+    let linked = desk.evaluate(
+        "fetch('/v1/admin/erasures/preview', {
+            method: 'POST',
+            headers: {'Content-Type': 'application/json'},
+            body: JSON.stringify({customer: 'vasyl@example.com'}),
+        }).then(it => it.json()).then(plan => plan.linked_customers.join())",
+    );
+    assert!(linked.as_str().is_some_and(|ids| ids.starts_with("web-")), "{linked}");
     let export = || centre.world.must_run(&["customer", "export", "vasyl@example.com"]);
     assert!(export().contains("The page is broken"));
     centre.world.must_run(&["customer", "erase", "vasyl@example.com", "--yes", "--reason", "test"]);
