@@ -43,6 +43,7 @@ conversation-note-placeholder = Write a note. The customer never sees it.
 conversation-finish-draft = Send or clear your draft first: it is for other recipients.
 conversation-forward-mails = Mails to forward, in full and with their files
 conversation-forward-mail = Forward the mail of { $time } from { $sender }
+conversation-forward-omitted = Customer’s mails left out: { $count }
 conversation-forward-shortened = This preview is shortened. The forward has the whole text.
 conversation-forward-no-files = cannot be forwarded: sent files are not stored
 conversation-envelope-no-mail = Select a mail to forward.

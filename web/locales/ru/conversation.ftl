@@ -43,6 +43,7 @@ conversation-note-placeholder = Напишите заметку. Клиент е
 conversation-finish-draft = Сначала отправьте или очистите черновик: он адресован другим получателям.
 conversation-forward-mails = Письма для пересылки, полностью и с файлами
 conversation-forward-mail = Переслать письмо от { $sender } ({ $time })
+conversation-forward-omitted = Писем клиента не выбрано: { $count }
 conversation-forward-shortened = Предпросмотр сокращён. Будет переслан весь текст.
 conversation-forward-no-files = нельзя переслать: отправленные файлы не хранятся
 conversation-envelope-no-mail = Выберите письмо для пересылки.

@@ -43,6 +43,7 @@ conversation-note-placeholder = Напишіть примітку. Клієнт 
 conversation-finish-draft = Спершу надішліть або очистьте чернетку: вона адресована іншим одержувачам.
 conversation-forward-mails = Листи для пересилання, повністю та з файлами
 conversation-forward-mail = Переслати лист від { $sender } ({ $time })
+conversation-forward-omitted = Листів клієнта не вибрано: { $count }
 conversation-forward-shortened = Попередній перегляд скорочено. Буде переслано весь текст.
 conversation-forward-no-files = неможливо переслати: надіслані файли не зберігаються
 conversation-envelope-no-mail = Виберіть лист для пересилання.

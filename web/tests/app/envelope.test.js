@@ -4,6 +4,7 @@ import {
   defaultEnvelope,
   envelopeDefect,
   forwardableMails,
+  omittedMailCount,
   parseAddresses,
   toHeaders,
 } from '../../app/screens/agent/conversation/envelope.js'
@@ -52,6 +53,14 @@ test('a forward proposes only the received mails of the customer', () => {
   assert.equal(envelopeDefect(forward), undefined)
   assert.equal(envelopeDefect({...forward, forwarded: []}), 'no-mail')
   assert.equal(envelopeDefect({...forward, forwarded: Array(11).fill('c1 1')}), 'too-many-mails')
+})
+
+test('a forward of a long thread counts the mails that it leaves out', () => {
+  const thread = Array.from({length: 13}, (_, index) => ({...mail, contact: 'c1', seq: index + 1}))
+  const {forwarded} = defaultEnvelope('forward', thread, '')
+  assert.equal(omittedMailCount(thread, forwarded), 3)
+  const reply = {author: 'agent', delivery: 'sent', to: ['a@x.test'], contact: 'c1', seq: 14}
+  assert.equal(omittedMailCount([...thread.slice(3), reply], forwarded), 0)
 })
 
 test('pasted lists lose only their display names', () => {

@@ -63,6 +63,13 @@ export function customerMails(messages) {
 }
 
 /**
+ * Counts the customer's mails that a forward leaves out.
+ * @param {readonly Message[]} messages @param {readonly string[]} forwarded
+ */
+export const omittedMailCount = (messages, forwarded) =>
+  customerMails(messages).filter(mail => !forwarded.includes(mailKey(mail))).length
+
+/**
  * Proposes an envelope. A reply goes to the person who wrote last, unless they answered a forward.
  * @param {string} mode
  * @param {readonly Message[]} messages The thread.

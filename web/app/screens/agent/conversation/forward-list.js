@@ -3,7 +3,7 @@ import {attachmentsOf} from '../../../components/transcript-original.js'
 import {h, icon} from '../../../core/dom.js'
 import {formatDateTime, isolate, joinParts} from '../../../core/format.js'
 import {t} from '../../../core/i18n.js'
-import {forwardableMails, mailKey} from './envelope.js'
+import {forwardableMails, mailKey, omittedMailCount} from './envelope.js'
 
 const EXCERPT_LENGTH = 80
 
@@ -56,10 +56,13 @@ export function forwardList(state) {
       ),
     )
   })
+  // The list scrolls, so an unselected mail may be out of sight.
+  const count = omittedMailCount(state.transcript, selected)
+  const warning = count > 0 && t('conversation-forward-omitted', {count})
   return h(
     'fieldset',
     {class: 'composer__forward'},
-    h('legend', null, h('small', null, t('conversation-forward-mails'))),
+    h('legend', null, h('small', null, t('conversation-forward-mails')), h('small', {role: 'status'}, warning)),
     h('ul', null, items),
   )
 }
