@@ -337,7 +337,7 @@ impl Centre {
                 self.entry.state_setter = None;
                 outcome
             }
-            Command::Site(command) => self.site_command(command),
+            Command::Site(command) => self.site_command(principal, command),
             _ if dispatch::is_feature_command(&command) => {
                 dispatch::apply(self, Sender { principal, reason }, command)
             }

@@ -69,6 +69,7 @@ impl Stored<v1::JoinToken> for JoinToken {
             end,
             replaces: None,
             reusable: false,
+            issuer: None,
         }
     }
 
@@ -106,17 +107,19 @@ impl Stored<v1::JoinToken> for IssuedToken {
         v1::JoinToken {
             replaces: self.replaces().map(|node| node.0),
             reusable: self.kind == TokenKind::Site,
+            issuer: self.issuer.as_ref().map(Stored::to_stored),
             ..self.token.to_stored()
         }
     }
 
-    fn from_stored(stored: v1::JoinToken, at: &'static str) -> Result<Self, Rejection> {
+    fn from_stored(mut stored: v1::JoinToken, at: &'static str) -> Result<Self, Rejection> {
         let kind = match stored.replaces {
             Some(node) => TokenKind::Replacement(NodeId(node)),
             None if stored.reusable => TokenKind::Site,
             None => TokenKind::SingleUse,
         };
-        Ok(Self { token: Stored::from_stored(stored, at)?, kind })
+        let issuer = stored.issuer.take().map(|id| Stored::from_stored(id, "JoinToken.issuer"));
+        Ok(Self { token: Stored::from_stored(stored, at)?, kind, issuer: issuer.transpose()? })
     }
 }
 

@@ -10,7 +10,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use crate::collections::digest::Digest;
-use crate::ids::{NodeId, Seq, SiteId};
+use crate::ids::{NodeId, PrincipalId, Seq, SiteId};
 use crate::limits::VOTERS_MAX;
 use crate::rejection::Rejection;
 use crate::site::NodeRole;
@@ -109,6 +109,9 @@ impl JoinToken {
 pub(crate) struct IssuedToken {
     pub(crate) token: JoinToken,
     pub(crate) kind: TokenKind,
+    /// The admin whose access the token ends with. `None` for a site token, which belongs to its
+    /// site, and below feature level 7.
+    pub(crate) issuer: Option<PrincipalId>,
 }
 
 /// Which nodes a join token admits.
@@ -134,7 +137,8 @@ impl IssuedToken {
 
     /// Writes the token's contribution to the state hash.
     pub(crate) fn digest(&self, out: &mut Digest) {
-        let Self { token: JoinToken { id, hash, site, role, issued, expires, end }, kind } = self;
+        let Self { token, kind, issuer } = self;
+        let JoinToken { id, hash, site, role, issued, expires, end } = token;
         out.u64(id.0).u128(*hash).str(site.as_str()).u8(*role as u8);
         out.u64(issued.0).u64(expires.0);
         match end {
@@ -146,10 +150,13 @@ impl IssuedToken {
         };
         // Ordinary tokens hash as they did before feature level 5.
         match kind {
-            TokenKind::SingleUse => out,
+            TokenKind::SingleUse => &mut *out,
             TokenKind::Replacement(node) => out.str("replaces").u64(node.0),
             TokenKind::Site => out.str("reusable"),
         };
+        if let Some(issuer) = issuer {
+            out.str("issuer").str(issuer.as_str());
+        }
     }
 }
 

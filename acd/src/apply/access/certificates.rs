@@ -260,6 +260,9 @@ impl Centre {
         let revision = self.store_subject(subject)?;
         self.events.push(Event::Identity { principal: principal.clone(), revoked });
         self.log_out_if_revoked(&principal);
+        if self.is_revoked(&principal) {
+            self.revoke_tokens_of_issuer(&principal);
+        }
         Ok(Reply::Revised { revision })
     }
 

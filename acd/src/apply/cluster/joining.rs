@@ -2,8 +2,7 @@
 
 use crate::config::{SiteConfig, WholeSite};
 use crate::event::Event;
-use crate::ids::{NodeId, Seq, SiteId};
-use crate::limits;
+use crate::ids::{NodeId, PrincipalId, Seq, SiteId};
 use crate::members::{IssuedToken, JoinToken, TokenEnd, TokenKind};
 use crate::rejection::Rejection;
 use crate::reply::Reply;
@@ -12,6 +11,7 @@ use crate::state::centre::Centre;
 use crate::table::Slot;
 use crate::text::{Address, Label};
 use crate::time::Millis;
+use crate::{level, limits};
 
 use crate::apply::{Outcome, unknown_object};
 
@@ -60,6 +60,7 @@ impl Centre {
 
     pub(crate) fn issue_replacement_token(
         &mut self,
+        issuer: &PrincipalId,
         hash: u128,
         node: NodeId,
         ttl: Millis,
@@ -69,11 +70,12 @@ impl Centre {
         if leaving && self.successor_of(node).is_some() {
             return Err(Rejection::NodeLeaving { node });
         }
-        self.issue_token(hash, site, role, ttl, TokenKind::Replacement(node))
+        self.issue_token(issuer, hash, site, role, ttl, TokenKind::Replacement(node))
     }
 
     pub(crate) fn issue_token(
         &mut self,
+        issuer: &PrincipalId,
         hash: u128,
         site: SiteId,
         role: NodeRole,
@@ -102,7 +104,9 @@ impl Centre {
         let id = self.next_seq();
         let expires = now.plus(ttl);
         let token = JoinToken { id, hash, site, role, issued: now, expires, end: None };
-        self.tokens.insert(id, IssuedToken { token, kind });
+        let has_issuer = kind != TokenKind::Site && self.supports_level(level::ACCOUNT_BINDING);
+        let issuer = has_issuer.then(|| issuer.clone());
+        self.tokens.insert(id, IssuedToken { token, kind, issuer });
         Ok(Reply::TokenIssued { token: id, expires })
     }
 
@@ -185,14 +189,15 @@ impl Centre {
         let kind = replaced.map_or(TokenKind::SingleUse, TokenKind::Replacement);
         if self.is_site_token(token.id) {
             let token = JoinToken { id: self.next_seq(), role, issued: joined, ..token };
-            self.tokens.insert(token.id, IssuedToken { token, kind });
+            self.tokens.insert(token.id, IssuedToken { token, kind, issuer: None });
             self.prune_join_tokens();
         } else {
             self.events.push(Event::TokenEnded { token: token.id });
-            self.tokens.insert(token.id, IssuedToken { token, kind });
+            self.tokens.insert(token.id, IssuedToken { token, kind, issuer: None });
         }
         if let Some(old) = replaced {
-            self.revoke_replacement_tokens(old);
+            // Only one machine may take the member's place.
+            self.revoke_open_tokens(|issued| issued.replaces() == Some(old));
         }
         Ok(Reply::NodeAdded { node })
     }
@@ -209,14 +214,24 @@ impl Centre {
         })
     }
 
-    /// Revokes the unused join tokens that were issued to replace `node`, so that only one machine
-    /// takes its place.
-    fn revoke_replacement_tokens(&mut self, node: NodeId) {
+    /// Revokes the unused join tokens of an admin who has lost that role, or all access.
+    pub(crate) fn revoke_tokens_of_issuer(&mut self, issuer: &PrincipalId) {
+        self.revoke_open_tokens(|issued| issued.issuer.as_ref() == Some(issuer));
+    }
+
+    /// Revokes the join tokens of a deleted site, which would otherwise recreate it.
+    pub(crate) fn revoke_tokens_of_site(&mut self, site: &SiteId) {
+        if self.supports_level(level::ACCOUNT_BINDING) {
+            self.revoke_open_tokens(|issued| issued.token.site == *site);
+        }
+    }
+
+    fn revoke_open_tokens(&mut self, is_affected: impl Fn(&IssuedToken) -> bool) {
         let at = self.clocks.now;
-        for IssuedToken { token, kind } in self.tokens.values_mut() {
-            if *kind == TokenKind::Replacement(node) && token.is_open(at) {
-                token.end = Some(TokenEnd::Revoked { at });
-                self.events.push(Event::TokenEnded { token: token.id });
+        for issued in self.tokens.values_mut() {
+            if issued.token.is_open(at) && is_affected(issued) {
+                issued.token.end = Some(TokenEnd::Revoked { at });
+                self.events.push(Event::TokenEnded { token: issued.token.id });
             }
         }
     }

@@ -29,23 +29,27 @@ use crate::time::Millis;
 use crate::{level, limits};
 
 impl Centre {
-    pub(crate) fn site_command(&mut self, command: SiteCommand) -> Outcome {
+    pub(crate) fn site_command(
+        &mut self,
+        principal: &PrincipalId,
+        command: SiteCommand,
+    ) -> Outcome {
         match command {
             SiteCommand::Put { config, expected } => self.put_site(0, config.into(), expected),
             SiteCommand::Delete { site, expected } => self.delete_site(&site, expected),
             SiteCommand::AddNode { site } => self.add_node(&site),
             SiteCommand::IssueToken { hash, site, role, ttl } => {
-                self.issue_token(hash, site, role, ttl, TokenKind::SingleUse)
+                self.issue_token(principal, hash, site, role, ttl, TokenKind::SingleUse)
             }
             SiteCommand::IssueSiteToken { hash, site, role, ttl } => {
-                self.issue_token(hash, site, role, ttl, TokenKind::Site)
+                self.issue_token(principal, hash, site, role, ttl, TokenKind::Site)
             }
             SiteCommand::RedeemSiteToken { hash, key, incarnation, address, replaces } => {
                 self.redeem_token(hash, JoiningNode { key, incarnation, address }, replaces)
             }
             SiteCommand::AnnounceAddress { node, address } => self.move_node(node, address, None),
             SiteCommand::IssueReplacementToken { hash, node, ttl } => {
-                self.issue_replacement_token(hash, node, ttl)
+                self.issue_replacement_token(principal, hash, node, ttl)
             }
             SiteCommand::RevokeToken { token } => self.revoke_token(token),
             SiteCommand::RedeemToken { hash, key, incarnation, address } => {

@@ -247,6 +247,7 @@ impl Centre {
         let users = nodes.chain(agents).chain(principals).chain(queues).chain(contacts);
         check_unused(id.as_str(), users)?;
         self.vacate_site(slot);
+        self.revoke_tokens_of_site(id);
         self.sites.remove(slot);
         self.emit_deleted(ObjectKind::Site, id.as_str())
     }
@@ -420,9 +421,14 @@ impl Centre {
                 self.check_admin_remains(id, roles)?;
                 let principal = self.principals.get_mut(slot);
                 let had_roles = !principal.roles.is_empty();
+                let is_demoted =
+                    principal.roles.contains(Role::Admin) && !roles.contains(Role::Admin);
                 principal.roles = roles;
                 principal.site = site;
                 principal.revision.0 += 1;
+                if is_demoted {
+                    self.revoke_tokens_of_issuer(id);
+                }
                 if had_roles && self.supports_level(crate::level::ACCOUNT_BINDING) {
                     self.invalidate_if_roleless(id);
                 }
@@ -494,6 +500,7 @@ impl Centre {
         if self.is_ingress_detached(id) {
             self.ingresses.remove(id);
         }
+        self.revoke_tokens_of_issuer(id);
         self.invalidate_if_roleless(id);
         self.emit_deleted(ObjectKind::Principal, id.as_str())
     }

@@ -9,5 +9,6 @@ pub mod recovery;
 mod relay;
 mod site_removal;
 mod sites;
+mod token_revocation;
 mod upgrade;
 mod voter_placement;

@@ -201,6 +201,7 @@ impl Model {
                 if self.is_ingress_lost(&principal) {
                     self.ingresses.remove(&principal);
                 }
+                self.revoke_tokens_of(&principal);
                 self.prune_if_roleless(&principal);
                 self.emit_deleted(ObjectKind::Principal, principal.as_str())
             }
@@ -484,6 +485,10 @@ impl Model {
         let revision = old.unwrap_or(0) + 1;
         let scope = self.principals.get(&id).and_then(|existing| existing.scope.clone());
         let before = self.principals.insert(id.clone(), Principal { roles, site, revision, scope });
+        let was_admin = before.as_ref().is_some_and(|before| before.roles.contains(Role::Admin));
+        if was_admin && !roles.contains(Role::Admin) {
+            self.revoke_tokens_of(&id);
+        }
         if self.feature_level >= 7 && before.is_some_and(|before| !before.roles.is_empty()) {
             self.prune_if_roleless(&id);
         }

@@ -153,6 +153,9 @@ impl Model {
         self.subjects.push(CertificateSubject { revision, ..after });
         self.events.push(Event::Identity { principal: principal.clone(), revoked });
         self.log_out_if_revoked(&principal);
+        if self.is_revoked(&principal) {
+            self.revoke_tokens_of(&principal);
+        }
         Ok(Reply::Revised { revision })
     }
 

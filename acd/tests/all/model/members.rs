@@ -135,6 +135,20 @@ impl Model {
         Ok(Reply::Done)
     }
 
+    pub fn revoke_tokens_where(&mut self, is_affected: impl Fn(&Self, &JoinToken) -> bool) {
+        for token in self.tokens.clone() {
+            if token.end.is_none() && token.expires > self.now && is_affected(self, &token) {
+                self.revoke_token(token.id).expect("the token is open");
+            }
+        }
+    }
+
+    pub fn revoke_tokens_of(&mut self, issuer: &acd::ids::PrincipalId) {
+        self.revoke_tokens_where(|model, token| {
+            model.token_issuers.get(&token.id.0) == Some(issuer)
+        });
+    }
+
     pub fn redeem_token(
         &mut self,
         hash: u128,

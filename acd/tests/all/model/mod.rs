@@ -111,6 +111,8 @@ pub struct Model {
     /// For each join token that was issued to replace a node, the node that it replaces. Keyed by
     /// token id.
     pub replacements: BTreeMap<u64, NodeId>,
+    /// The issuer of each join token since feature level 7. Keyed by token id.
+    pub token_issuers: BTreeMap<u64, PrincipalId>,
     /// The cluster epoch that the last disaster recovery started, and the time of that recovery.
     pub recovery: Option<(u64, LogTime)>,
     /// The 32 most recent failure drills.
@@ -333,7 +335,13 @@ impl Model {
                 self.state_setter = None;
                 outcome
             }
-            Command::Site(command) => self.site_command(command),
+            Command::Site(command) => {
+                let reply = self.site_command(command)?;
+                if let (Reply::TokenIssued { token, .. }, 7..) = (&reply, self.feature_level) {
+                    self.token_issuers.insert(token.0, principal.clone());
+                }
+                Ok(reply)
+            }
             Command::Config(command) => self.config_command(command),
             Command::Identity(command) => self.identity_command(command),
             Command::Drill(command) => self.drill_command(principal, reason, command),

@@ -229,6 +229,7 @@ impl Model {
             || self.contacts.values().any(contact_uses);
         check_unused(id.as_str(), used)?;
         self.vacate_site(id);
+        self.revoke_tokens_where(|model, token| model.feature_level >= 7 && token.site == *id);
         self.sites.remove(id);
         self.emit_deleted(ObjectKind::Site, id.as_str())
     }

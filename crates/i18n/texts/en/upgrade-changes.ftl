@@ -8,4 +8,5 @@ upgrade-change-campaign-previews = Pausing a campaign withdraws its open preview
 upgrade-change-revoked-agents = Deactivated agents are logged out, and losing the last role ends all sessions and credentials.
 upgrade-change-hot-desking = Logging in at another person's phone needs a PIN. Agents have none until they or an administrator set one.
 upgrade-change-sign-in = Single sign-on binds each account to its identity at the provider, and only the newest invitation works.
+upgrade-change-join-tokens = Deleting a site revokes its join tokens, and a new single-use token ends with its issuer's access.
 upgrade-change-call-privacy = A recording's pause applies to the next agent, a mute lasts through a hold, and keypad digits are not stored.

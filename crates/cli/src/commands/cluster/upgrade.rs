@@ -53,6 +53,7 @@ fn changed_defaults(level: u32) -> Vec<&'static str> {
         tr!("upgrade-change-revoked-agents"),
         tr!("upgrade-change-hot-desking"),
         tr!("upgrade-change-sign-in"),
+        tr!("upgrade-change-join-tokens"),
         tr!("upgrade-change-call-privacy"),
     ]
 }
