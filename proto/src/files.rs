@@ -16,7 +16,7 @@ use std::os::unix::fs::{FileTypeExt, MetadataExt, OpenOptionsExt, PermissionsExt
 use std::path::{Path, PathBuf};
 
 use ring::rand::{SystemRandom, generate};
-use rustix::fs::Mode;
+use rustix::fs::{FileType, Mode, fchmod, fstat};
 use rustix::process::{getegid, geteuid, getgroups};
 use xxhash_rust::xxh3::xxh3_128;
 
@@ -73,6 +73,18 @@ pub fn is_private(path: &Path, metadata: &Metadata) -> bool {
                 || fs::metadata(parent(path)).is_ok_and(|directory| has(&directory, Mode::SGID)))
     };
     !has(metadata, Mode::RWXO) && (!has(metadata, Mode::RWXG) || is_fs_group())
+}
+
+/// Removes the group and other permissions of the regular file behind `stream`, which a shell's
+/// redirection creates readable by all users. Does nothing for a pipe or terminal.
+pub fn restrict_to_owner(stream: impl AsFd) {
+    if let Ok(found) = fstat(&stream)
+        && FileType::from_raw_mode(found.st_mode).is_file()
+    {
+        // Fails for another user's file, as under `runuser`, and on file systems without modes. The
+        // write must still succeed there.
+        let _ = fchmod(&stream, Mode::from_raw_mode(found.st_mode) & Mode::RWXU);
+    }
 }
 
 /// Returns whether writing to `path` would overwrite existing data.
@@ -217,13 +229,17 @@ impl Output {
     }
 
     /// Opens `path` for writing a private key. Unlike [`create`](Self::create), removes the group
-    /// and other permissions of an existing file.
+    /// and other permissions of an existing file, including one behind an open descriptor.
     ///
     /// # Errors
     ///
     /// Fails if the target is not writable or another process is writing it.
     pub fn create_secret(path: &Path) -> io::Result<Self> {
-        Self::with_modes(path, PRIVATE_MODE, 0o700)
+        let output = Self::with_modes(path, PRIVATE_MODE, 0o700)?;
+        if is_stream(path) {
+            restrict_to_owner(&output.file);
+        }
+        Ok(output)
     }
 
     /// A new file gets `new_mode`, and an existing file keeps the permissions in `mask`.

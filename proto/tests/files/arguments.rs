@@ -38,6 +38,19 @@ fn existing_file_keeps_its_mode_and_links() {
 }
 
 #[test]
+fn secret_makes_a_redirected_file_private() {
+    let directory = tempfile::tempdir().unwrap();
+    let path = directory.path().join("file");
+    let file = File::create(&path).unwrap();
+    file.set_permissions(Permissions::from_mode(0o644)).unwrap();
+    let descriptor = PathBuf::from(format!("/dev/fd/{}", file.as_raw_fd()));
+    write(&descriptor, "report");
+    assert_eq!(mode(&path), 0o644);
+    Output::create_secret(&descriptor).unwrap().commit_with(b"key").unwrap();
+    assert_eq!(mode(&path), 0o600);
+}
+
+#[test]
 fn uncommitted_output_changes_nothing_and_excludes_other_writers() {
     let directory = tempfile::tempdir().unwrap();
     let file = directory.path().join("file");

@@ -40,6 +40,29 @@ fn run_script(world: &World, script: &str) {
 }
 
 #[test]
+fn redirected_secrets_are_private() {
+    let _turn = ClusterPermit::acquire_idle();
+    run_script(
+        &World::bootstrap_single("files-secrets"),
+        r#"
+        umask 022
+        has_mode() { local mode=$1; shift; rm -f out; q "$@" >out; test -s out; test "$(stat -c %a out)" = "$mode"; }
+        printf '[[principal]]\nid = "vera"\nroles = ["viewer"]\n' | q apply -f - --yes
+        has_mode 600 identity key add vera --name reports
+        has_mode 600 identity invite vera
+        has_mode 600 identity issue vera --out -
+        has_mode 600 cluster join-token --site lviv
+        has_mode 600 webhook add crm --url http://127.0.0.1:1/ --allow-address 127.0.0.1 --yes
+        has_mode 600 webhook lookup-secret
+        has_mode 600 customer export +380441234567 --allow-incomplete
+        has_mode 600 customer erased
+        has_mode 600 snapshot save - --without-authority
+        has_mode 644 config export
+        "#,
+    );
+}
+
+#[test]
 fn backups_follow_unix_file_conventions() {
     let _turn = ClusterPermit::acquire_idle();
     run_script(

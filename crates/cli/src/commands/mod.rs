@@ -11,6 +11,7 @@ mod apply;
 mod audit;
 mod campaign;
 mod cluster;
+mod confidential;
 mod config;
 mod contact;
 mod context;

@@ -34,6 +34,9 @@ pub fn run(cli: Cli, out: &mut impl Write, err: &mut impl Write) -> ExitCode {
         };
         return report_usage_error(ErrorKind::ArgumentConflict, words, out, err);
     }
+    if cli.command.has_confidential_output() {
+        proto::files::restrict_to_owner(io::stdout());
+    }
     let done = match cli.options.watch {
         Some(pause) => {
             let can_draw = io::stdout().is_terminal() && !is_dumb();

@@ -24,8 +24,8 @@ const WEB_APP_GUIDE: &str = concat!(
 );
 /// Prefixes that identify a code block in a guide as shell commands. Other code blocks are file
 /// contents or responses.
-const COMMAND_PREFIXES: [&str; 8] =
-    ["cat >", "chown ", "chromium ", "curl ", "key=", "quorumcall ", "systemctl ", "umask "];
+const COMMAND_PREFIXES: [&str; 7] =
+    ["cat >", "chown ", "chromium ", "curl ", "key=", "quorumcall ", "systemctl "];
 /// Marker that the test shell prints after each command's output.
 const END_MARKER: &str = "that was all";
 /// Marker that the test shell prints last if a command fails. End of output is not a reliable
@@ -232,7 +232,7 @@ fn http_and_web_app_guides_work_as_documented() {
     ));
     wait_for_listener(&pages);
 
-    let printed = shell.run(&put_in(programs.take_block("umask 077")));
+    let printed = shell.run(&put_in(programs.take_block("quorumcall webhook add")));
     assert!(printed.contains("crm accepted the test event"), "{printed}");
     let delivery = deliveries.recv_timeout(TEST_TIMEOUT).expect("the send succeeds");
     fs::write(dir.join("headers"), json!(delivery.headers).to_string()).expect("writable");

@@ -20,7 +20,7 @@ use proto::api::v1 as api;
 use proto::stored::v1 as stored;
 use serde::Serialize;
 
-use self::api_key::KeyVerb;
+pub(super) use self::api_key::KeyVerb;
 use self::password::{DeletePasswordArgs, InviteArgs};
 use self::ssh_key::SshKeyVerb;
 use self::unbind::UnbindArgs;
