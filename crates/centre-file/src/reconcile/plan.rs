@@ -25,6 +25,9 @@ pub struct Plan {
     pub removal: Removal,
     /// Objects that are not in the file but are exempt from pruning: the caller's own principal.
     pub kept: Vec<Object>,
+    /// The agents and principals that the file omits, but that stay because the plan does not prune.
+    /// Empty if the file defines neither kind.
+    pub unlisted: Vec<Object>,
 }
 
 /// Why a file cannot be applied to a running centre.
@@ -76,10 +79,21 @@ impl Plan {
             && !is_named
             && !web_owned.contains(&own.kind)
             && running.objects.contains_key(&own);
+        let mut unlisted = Vec::new();
+        if !prune && (!file.agents.is_empty() || !file.principals.is_empty()) {
+            let listed: BTreeSet<_> = wanted.iter().map(Object::of).collect();
+            let is_unlisted = |object: &&Object| {
+                matches!(object.kind, ObjectKind::Agent | ObjectKind::Principal)
+                    && !listed.contains(*object)
+                    && !is_unmanaged(object)
+                    && **object != own
+            };
+            unlisted.extend(running.objects.keys().filter(is_unlisted).cloned());
+        }
         let mut changes = differences(wanted, running, prune, caller);
         changes.retain(|change| !is_unmanaged(&change.object));
         let plan = Self::of_changes(changes, running, caller).map_err(PlanError::Cycle)?;
-        Ok(Self { kept: keeps_own.then_some(own).into_iter().collect(), ..plan })
+        Ok(Self { kept: keeps_own.then_some(own).into_iter().collect(), unlisted, ..plan })
     }
 
     /// Returns the command of a plan that has at most one, with its expected revision.
@@ -97,7 +111,7 @@ impl Plan {
     ) -> Result<Self, OverflowCycle> {
         let waves = plan_waves(&changes, running, caller)?;
         let removal = Removal::of(&changes, running, caller);
-        Ok(Self { changes, waves, removal, kept: Vec::new() })
+        Ok(Self { changes, waves, removal, kept: Vec::new(), unlisted: Vec::new() })
     }
 }
 

@@ -188,7 +188,7 @@ impl ApplyPlan {
         let running = conversation.read_configuration()?;
         let freshness = Freshness::of(Some(running.freshness.clone()))?;
         let feature_level = running.feature_level;
-        let Plan { changes, waves, removal, kept } =
+        let Plan { changes, waves, removal, kept, unlisted } =
             Plan::new(file, &running, conversation.principal(), prune).map_err(
                 |error| match error {
                     PlanError::File(error) => refused(path, &error),
@@ -218,7 +218,8 @@ impl ApplyPlan {
             WebChanges::default()
         });
         let report = ApplyReport::planned(freshness, file, &changes, &removal, consequences, kept)
-            .with_web(running.web_owned(), &changes, &web_changes);
+            .with_web(running.web_owned(), &changes, &web_changes)
+            .with_unlisted(unlisted);
         Ok(Self { report, removal, feature_level, changes, waves })
     }
 }

@@ -15,6 +15,8 @@ use crate::text::sanitise;
 
 /// Width of the outcome column.
 const OUTCOME_WIDTH: usize = 12;
+/// Maximum number of unlisted accounts that the human-readable report names.
+const UNLISTED_SHOWN: usize = 10;
 
 /// The differences between a centre and a file, with the outcome of each.
 #[derive(Debug, Serialize)]
@@ -28,6 +30,8 @@ pub(super) struct ApplyReport {
     consequences: Vec<String>,
     /// Objects that `--prune` does not remove.
     kept: Vec<Object>,
+    /// The agents and principals that the file omits, and that stay without `--prune`.
+    unlisted: Vec<Object>,
     /// The kinds that the web app owns, which the plan leaves alone.
     #[serde(skip_serializing_if = "BTreeSet::is_empty")]
     web_owned: BTreeSet<ObjectKind>,
@@ -95,8 +99,23 @@ impl ApplyReport {
             outcome: Outcome::planned(),
         };
         let (changes, most_go) = (changes.iter().map(row).collect(), removal.to_string());
-        let web_owned = BTreeSet::new();
-        Self { freshness, file, summary, changes, consequences, kept, web_owned, most_go }
+        let (web_owned, unlisted) = (BTreeSet::new(), Vec::new());
+        Self { freshness, file, summary, changes, consequences, kept, unlisted, web_owned, most_go }
+    }
+
+    /// Adds the agents and principals that keep their access although the file omits them.
+    pub(super) fn with_unlisted(self, unlisted: Vec<Object>) -> Self {
+        Self { unlisted, ..self }
+    }
+
+    /// Names the first unlisted accounts, and counts the rest.
+    fn unlisted_text(&self) -> String {
+        let shown = self.unlisted.iter().take(UNLISTED_SHOWN).map(ToString::to_string);
+        let shown = sanitise(&shown.collect::<Vec<_>>().join(", ")).to_string();
+        match self.unlisted.len().saturating_sub(UNLISTED_SHOWN) {
+            0 => shown,
+            more => tr!("apply-list-and-more", shown, more),
+        }
     }
 
     /// Adds the kinds that the web app owns, and the web changes that the plan would undo.
@@ -218,7 +237,10 @@ impl Printable for ApplyReport {
             (true, _) => {
                 let file = sanitise(&self.file);
                 match self.web_owned.is_empty() {
-                    true => format!("{}\n", tr!("apply-no-changes", file)),
+                    true if self.unlisted.is_empty() => {
+                        format!("{}\n", tr!("apply-no-changes", file))
+                    }
+                    true => format!("{}\n", tr!("apply-no-listed-changes", file)),
                     false => format!("{}\n", tr!("apply-no-file-owned-changes", file)),
                 }
             }
@@ -248,6 +270,10 @@ impl Printable for ApplyReport {
         if !self.web_owned.is_empty() {
             let kinds: Vec<_> = self.web_owned.iter().map(|kind| kind.plural()).collect();
             text += &format!("{}\n", tr!("apply-web-owned", kinds = kinds.join(", ")));
+        }
+        if !self.unlisted.is_empty() {
+            text += &tr!("apply-unlisted-accounts", accounts = self.unlisted_text());
+            text.push('\n');
         }
         for object in &self.kept {
             text += &tr!("apply-own-principal-kept", object);

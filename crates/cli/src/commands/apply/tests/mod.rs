@@ -2,6 +2,7 @@ mod concurrent;
 mod consequences;
 mod legacy;
 mod reason_codes;
+mod unlisted;
 mod whole;
 
 use acd::Centre;
