@@ -13,6 +13,7 @@ mod log_erasure;
 mod number_metadata;
 mod old_index;
 mod open;
+mod recovery_leftovers;
 mod secret_store;
 mod upkeep;
 
@@ -169,6 +170,7 @@ impl Daemon {
             TokioRuntime::spawn(number_metadata::preload(node.clone())),
             TokioRuntime::spawn(upkeep::log_process_stalls()),
             TokioRuntime::spawn(upkeep::warn_if_unreachable(node.clone())),
+            TokioRuntime::spawn(recovery_leftovers::remove_when_due(&node, data.clone())),
             TokioRuntime::spawn(old_index::remove_when_obsolete(node.clone(), data)),
         ];
         if let Some((dir, founders)) = to_close {

@@ -14,6 +14,9 @@ use crate::environment::RealDisk;
 use crate::raft::stored::member_to_stored;
 use crate::replica::Replay;
 
+/// The start of the name of the directory that receives the files replaced by a recovery.
+pub(crate) const REPLACED_DIR_PREFIX: &str = "before-recovery-";
+
 /// The result of a recovery.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Recovered {
@@ -71,7 +74,7 @@ pub async fn recover(
         commands: Vec::new(),
     };
     beginning.write(&new).await?;
-    swap::commit(&data, &format!("before-recovery-{dir_suffix}"))?;
+    swap::commit(&data, &format!("{REPLACED_DIR_PREFIX}{dir_suffix}"))?;
     finish(&data)
 }
 

@@ -164,6 +164,15 @@ fn cluster_recovers_from_permanent_quorum_loss() {
         old.1.try_wait().expect("the test owns the resource").is_none(),
         "the old node is rejected and keeps waiting"
     );
+
+    let has_replaced_files = || {
+        let mut entries = std::fs::read_dir(world.data_path("kyiv")).expect("readable").flatten();
+        entries.any(|entry| entry.file_name().to_string_lossy().starts_with("before-recovery-"))
+    };
+    assert!(has_replaced_files());
+    let erase = ["customer", "erase", "+380441234567", "--yes"];
+    wait_until("the customer is erased", || world.run_as_operator(&erase).status.success());
+    wait_until("the erasure deletes the replaced files", || !has_replaced_files());
 }
 
 /// Returns the files and directories under `path` whose permissions let other users access them.
