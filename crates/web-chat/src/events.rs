@@ -144,10 +144,17 @@ fn message_json(recorded: RecordedMessage) -> Option<Value> {
         "seq": recorded.seq,
         "at": recorded.at_ms,
         "id": is_own.then_some(posted.id),
-        "name": content.sender_name,
+        "name": if is_own { content.sender_name.as_str() } else { public_name(&content.sender_name) },
         "text": content.text,
         "image": content.attachments.first().map(|file| &file.name),
     }))
+}
+
+/// Returns the first word of an agent's name, because a full name lets any visitor identify the agent.
+fn public_name(name: &str) -> &str {
+    name.split(|c: char| c.is_whitespace() || c == ',')
+        .find(|word| !word.is_empty())
+        .unwrap_or_default()
 }
 
 fn status_json(
@@ -164,7 +171,34 @@ fn status_json(
             waiting
         }
         Stage::Connected => {
-            json!({ "stage": "connected", "agent": status.agent_name, "typing": status.agent_typing })
+            let agent = public_name(&status.agent_name);
+            json!({ "stage": "connected", "agent": agent, "typing": status.agent_typing })
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use proto::stored::v1::{MessageContent, PostedMessage};
+
+    use super::*;
+
+    #[test]
+    fn visitors_see_one_word_of_an_agents_name() {
+        let name_in_message = |author: MessageAuthor, name: &str| {
+            let content = Some(MessageContent { sender_name: name.into(), ..Default::default() });
+            let message =
+                Some(PostedMessage { author: author.into(), content, ..Default::default() });
+            message_json(RecordedMessage { message, ..Default::default() }).unwrap()["name"].take()
+        };
+        for (name, shown) in
+            [("Olha Koval", "Olha"), ("Коваль,\u{a0}Ольга", "Коваль"), ("Ivo", "Ivo")]
+        {
+            assert_eq!(name_in_message(MessageAuthor::Agent, name), shown);
+            assert_eq!(name_in_message(MessageAuthor::Customer, name), name);
+            let (stage, agent_name) = (Stage::Connected.into(), name.to_owned());
+            let status = ThreadStatus { stage, agent_name, ..Default::default() };
+            assert_eq!(status_json(&status, Availability::default())["agent"], shown);
         }
     }
 }
