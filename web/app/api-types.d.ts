@@ -1580,7 +1580,7 @@ export type CustomerExport = {
   /** Closed contacts and consultations, oldest first. */
   contacts: ExportedContact[]
   /** The reasons why data may be missing. */
-  gaps: ("records" | "scope" | "transcripts" | "campaign-rows" | "review-comments")[]
+  gaps: ("records" | "scope" | "transcripts" | "campaign-rows" | "review-comments" | "country-code")[]
   /** Whether `gaps` has any entry. */
   incomplete: boolean
   /** The customer's other IDs, whose data is included. */
@@ -2032,6 +2032,8 @@ export type ErasurePlan = {
   incomplete: boolean
   /** An RFC 3339 timestamp. */
   last_contact_at: string | null
+  /** The customer's other IDs, whose data is counted and erased too. */
+  linked_customers: string[]
   /** Number of live contacts. Pending callbacks are cancelled; the others are stored anonymously. */
   live: number
   /** Number of closed contacts with a recording. */
@@ -2970,7 +2972,7 @@ export type NewSite = {
 export type NewWebhook = {
   /** Private network addresses to which events may be delivered. All other private addresses are blocked. */
   addresses?: string[]
-  /** Events to deliver: `contact`, `agent`, or types such as `contact.closed`. Empty means all. */
+  /** Events to deliver, such as `contact` or `contact.closed`. Empty means all. Reviews are opt-in. */
   events?: string[]
   /** Rotate the secret of an existing webhook. */
   new_secret?: boolean
@@ -4099,7 +4101,7 @@ export type Webhook = {
   cursor: string
   /** Time of the event at `cursor`. */
   delivered_until: string | null
-  /** Events to deliver: `contact`, `agent`, or types such as `contact.closed`. Empty means all. */
+  /** Events to deliver, such as `contact` or `contact.closed`. Empty means all. Reviews are opt-in. */
   events: string[]
   /** Reason why the last delivery failed; null if it succeeded. */
   failure: string | null

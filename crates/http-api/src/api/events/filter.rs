@@ -14,11 +14,16 @@ use super::PublicEvent;
 use crate::cluster::watch_source::WatchSource;
 use crate::protocol::limits::RequestClass;
 
+/// The start of the event types that carry an agent's quality score.
+const REVIEW_PREFIX: &str = "contact.review-";
+
 /// Selects a subscriber's events. A contact matches the queue filter if it has ever been in one of
 /// the queues, so the subscriber also sees the end of a contact that leaves them.
 pub(crate) struct EventFilter {
     /// Event types or their prefixes. Empty means all types.
     types: Vec<String>,
+    /// Whether review events are selected only by their full type.
+    are_reviews_opt_in: bool,
     /// Empty means all queues. Agent events are not filtered by queue.
     queues: BTreeSet<String>,
     /// A cache of which contacts match `queues`, by contact id.
@@ -27,7 +32,21 @@ pub(crate) struct EventFilter {
 
 impl EventFilter {
     pub fn new(types: Vec<String>, queues: Vec<String>) -> Self {
-        Self { types, queues: queues.into_iter().collect(), matches: HashMap::new() }
+        let queues = queues.into_iter().collect();
+        Self { types, are_reviews_opt_in: false, queues, matches: HashMap::new() }
+    }
+
+    /// Creates a webhook's filter. Its receiver has no role that permits reading agents' scores, so
+    /// it gets only the review events that it names.
+    pub fn for_webhook(config: &stored::WebhookConfig) -> Self {
+        Self { are_reviews_opt_in: true, ..Self::new(config.events.clone(), config.queues.clone()) }
+    }
+
+    fn has_type(&self, kind: &str) -> bool {
+        if self.are_reviews_opt_in && kind.starts_with(REVIEW_PREFIX) {
+            return self.types.iter().any(|name| name == kind);
+        }
+        self.types.is_empty() || self.types.iter().any(|name| names(name, kind))
     }
 
     /// Returns the kinds of cluster events that the filter can select.
@@ -53,7 +72,7 @@ impl EventFilter {
         for (stored, event) in events {
             // Events of other types also reveal a contact's queues.
             let known = self.track_queues(stored);
-            if !self.types.is_empty() && !self.types.iter().any(|name| names(name, &event.kind)) {
+            if !self.has_type(&event.kind) {
                 continue;
             }
             let is_match = match known {
@@ -145,4 +164,26 @@ fn visited_queues<'a>(last_queue: &'a str, history: &'a [stored::Moment]) -> Vec
         _ => None,
     });
     before.chain([last_queue]).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn webhooks_get_only_the_review_events_that_they_name() {
+        let kinds = ["contact.closed", "contact.review-scored", "contact.review-disputed"];
+        for (types, expected) in [
+            (&[][..], [true, false, false]),
+            (&["contact"], [true, false, false]),
+            (&["contact", "contact.review-scored"], [true, true, false]),
+        ] {
+            let events: Vec<_> = types.iter().map(ToString::to_string).collect();
+            let stream = EventFilter::new(events.clone(), Vec::new());
+            assert_eq!(kinds.map(|kind| stream.has_type(kind)), [true; 3]);
+            let config = stored::WebhookConfig { events, ..Default::default() };
+            let webhook = EventFilter::for_webhook(&config);
+            assert_eq!(kinds.map(|kind| webhook.has_type(kind)), expected, "{types:?}");
+        }
+    }
 }

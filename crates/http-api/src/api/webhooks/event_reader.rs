@@ -46,7 +46,7 @@ pub(super) struct Reader {
 impl Reader {
     /// Creates a reader for the events that a webhook subscribes to.
     pub fn new(mut source: WatchSource, config: &stored::WebhookConfig) -> Self {
-        let filter = EventFilter::new(config.events.clone(), config.queues.clone());
+        let filter = EventFilter::for_webhook(config);
         source.kinds = filter.kinds();
         // Cluster events occur even at night, and keep the cursor moving.
         source.kinds.push(Kind::Cluster);

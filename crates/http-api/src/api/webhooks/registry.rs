@@ -29,7 +29,7 @@ const WEBHOOK_READER_ROLES: &str = "Requires one of these roles: operator, admin
 struct NewWebhook {
     /// Delivery URL. Plain `http` is allowed only for addresses listed in `addresses`.
     url: String,
-    /// Events to deliver: `contact`, `agent`, or types such as `contact.closed`. Empty means all.
+    /// Events to deliver, such as `contact` or `contact.closed`. Empty means all. Reviews are opt-in.
     #[serde(default)]
     events: Vec<String>,
     /// Limits contact events to contacts that are or were in one of these queues. Empty means all.
@@ -81,7 +81,7 @@ struct Webhook {
     webhook: String,
     /// Delivery URL. Plain `http` is allowed only for addresses listed in `addresses`.
     url: String,
-    /// Events to deliver: `contact`, `agent`, or types such as `contact.closed`. Empty means all.
+    /// Events to deliver, such as `contact` or `contact.closed`. Empty means all. Reviews are opt-in.
     events: Vec<String>,
     /// Limits contact events to contacts that are or were in one of these queues. Empty means all.
     queues: Vec<String>,

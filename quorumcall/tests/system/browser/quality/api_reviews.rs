@@ -27,7 +27,8 @@ fn sampled_call_is_scored_disputed_exported_and_erased() {
     let run = |line: &str| centre.world.must_run(&line.split(' ').collect::<Vec<_>>());
     let (address, deliveries) = start_receiver();
     run(&format!(
-        "webhook add hr --url http://{address}/ --allow-address 127.0.0.1 --queue hotline --event contact --yes"
+        "webhook add hr --url http://{address}/ --allow-address 127.0.0.1 --queue hotline --yes \
+         --event contact.review-scored --event contact.review-disputed --event contact.review-resolved"
     ));
     centre.apply(&format!("{QUALITY_TOML}per_agent = 2\n"));
     centre.wait_for_resource("reviews?status=pending&kind=sampled", |it| {

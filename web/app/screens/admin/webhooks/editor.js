@@ -35,8 +35,9 @@ async function readWebhook(id) {
  * @param {Settings | undefined} after
  */
 function differences(before, after) {
+  const whenEmpty = {url: '', events: t('admin-events-default'), queues: t('admin-all'), addresses: ''}
   const text = (/** @type {Settings | undefined} */ settings, /** @type {keyof Settings} */ name) =>
-    settings && ([settings[name]].flat().join(', ') || (name === 'addresses' ? '' : t('admin-all')))
+    settings && ([settings[name]].flat().join(', ') || whenEmpty[name])
   return FIELDS.map(name => ({
     label: t(`admin-${name}`),
     before: text(before, name),
@@ -125,7 +126,7 @@ function eventChoices(selected) {
     ),
   )
   const heading = h('h3', null, t('admin-events'))
-  const head = h('div', {class: 'row row--baseline'}, heading, h('small', null, t('admin-empty-is-all')))
+  const head = h('div', {class: 'row row--baseline'}, heading, h('small', null, t('admin-events-hint')))
   return h('section', {class: 'form-section'}, head, ...groups)
 }
 

@@ -48,7 +48,7 @@ export async function mount({page, signal, onLocation}) {
         id: 'events',
         label: t('admin-events'),
         class: 'hide-sm admin-secondary',
-        cell: ({events}) => h('span', {class: 'admin-text'}, events.join(', ') || t('admin-all')),
+        cell: ({events}) => h('span', {class: 'admin-text'}, events.join(', ') || t('admin-events-default')),
       },
       {id: 'status', label: t('admin-delivery'), cell: statusCell},
       {

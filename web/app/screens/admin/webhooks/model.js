@@ -3,7 +3,7 @@
 /** @typedef {import('../../../api-types.js').Webhook} Webhook */
 /** @typedef {Pick<Webhook, 'url' | 'events' | 'queues' | 'addresses'>} Settings */
 
-/** The event types by subject. A subject's name selects all of its types. */
+/** The event types by subject. A subject's name selects all of its types, except those of reviews. */
 export const EVENTS = {
   contact: [
     'enqueued',
@@ -23,9 +23,6 @@ export const EVENTS = {
     'csat-received',
     'nps-received',
     'closed',
-    'review-scored',
-    'review-disputed',
-    'review-resolved',
     'review-scored',
     'review-disputed',
     'review-resolved',
