@@ -79,6 +79,7 @@ class PlaybookTest(unittest.TestCase):
         voters = operator.voters()
         self.assertEqual(len(voters), 3)
         self.assertEqual(operator.identity.stat().st_mode & 0o777, 0o600)
+        self.assertEqual((self.directory / ".gitignore").read_text(), "/operator.identity\n")
         kyiv.run("test ! -e /var/lib/quorumcall/operator.identity")
         traffic = Traffic(["https://lviv-1.example:8443"], operator.run("identity key add crm --name test"), self.tls)
         traffic.wait_for_progress()

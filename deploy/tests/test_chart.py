@@ -110,6 +110,9 @@ class ChartTest(unittest.TestCase):
     def test_ingress_accepts_large_uploads(self) -> None:
         self.assertIn('proxy-body-size: "0"', helm("template kyiv", EVERYTHING).stdout)
 
+    def test_ingress_logs_no_urls(self) -> None:
+        self.assertIn('enable-access-log: "false"', helm("template kyiv", EVERYTHING).stdout)
+
     def test_lint_passes(self) -> None:
         result = helm("lint --strict", EVERYTHING)
         self.assertEqual(result.returncode, 0, result.stdout)

@@ -6,6 +6,7 @@
 {{- $host := (urlParse $gateway.url).hostname }}
 {{- /* The settings of deploy/proxy/nginx.conf for ingress-nginx. Other controllers ignore them. */}}
 {{- $defaults := dict
+  "nginx.ingress.kubernetes.io/enable-access-log" "false"
   "nginx.ingress.kubernetes.io/proxy-body-size" "0"
   "nginx.ingress.kubernetes.io/proxy-buffer-size" "16k"
   "nginx.ingress.kubernetes.io/proxy-read-timeout" "300"

@@ -19,6 +19,16 @@
       `--extra-vars quorumcall_bootstrap_host={{ inventory_hostname }}`.
     quiet: true
 
+- name: Keep the admin's identity out of the inventory's Git repository
+  ansible.builtin.lineinfile:
+    path: "{{ inventory_dir }}/.gitignore"
+    line: /operator.identity
+    create: true
+    mode: "0644"
+  delegate_to: localhost
+  become: false
+  when: inventory_dir is defined and quorumcall_identity == inventory_dir ~ '/operator.identity'
+
 - name: Join the cluster
   ansible.builtin.include_tasks: join.yml
   when:
@@ -48,3 +58,12 @@
   when:
     - quorumcall_centre_file | length > 0
     - inventory_hostname == ansible_play_hosts_all[-1]
+
+- name: Report the accounts that the configuration omits
+  ansible.builtin.debug:
+    msg: >-
+      Not in {{ quorumcall_centre_file }}, and NOT REMOVED: {{ quorumcall_unlisted | map(attribute='id') | unique | join(', ') }}.
+      To end their access, run `quorumcall apply --prune`.
+  vars:
+    quorumcall_unlisted: "{{ (quorumcall_apply.stdout | from_json).unlisted | default([]) }}"
+  when: quorumcall_apply is not skipped and quorumcall_unlisted | length > 0
