@@ -25,8 +25,8 @@ pub const GRACE_PERIOD: Millis = Millis::days(7);
 /// The grace period of an asset that the state has discarded. It still covers the time between a new
 /// upload of the same content and its command.
 pub const DISCARDED_GRACE_PERIOD: Millis = Millis::seconds(180);
-/// The grace period of an asset that was unreferenced when a customer was erased. It lets other
-/// customers' agents finish the replies to which they have attached files.
+/// The grace period of an asset that was unreferenced when a customer was erased. It covers the
+/// time between an unrelated upload and its command.
 pub const ERASURE_GRACE_PERIOD: Millis = Millis::minutes(60);
 const TEMPORARY_SUFFIX: &str = ".tmp";
 

@@ -103,6 +103,7 @@ impl Centre {
                 &customer.ok_or_else(|| missing("LinkCustomer.customer"))?,
             ),
             C::UnlinkCustomer { contact } => self.unlink_customer(principal, &contact),
+            C::KeepDraftFile { contact, asset } => self.keep_draft_file(&contact, asset),
         }
     }
 }

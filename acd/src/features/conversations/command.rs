@@ -5,6 +5,7 @@ use alloc::{boxed::Box, vec::Vec};
 use proto::stored::v1;
 
 use super::{MessageContent, MessageOrigin};
+use crate::asset::Asset;
 use crate::channel::Channel;
 use crate::codec::stored::{Stored, stored_commands, stored_messages};
 use crate::config::{Priority, Requirements};
@@ -214,6 +215,14 @@ pub enum ConversationCommand {
         /// The contact during which the link was made.
         contact: ContactId,
     },
+    /// Keeps a file that an agent has uploaded for a reply until the conversation ends. Nodes derive
+    /// this command from the upload.
+    KeepDraftFile {
+        /// The conversation's contact.
+        contact: ContactId,
+        /// The file. A majority of sites has stored it.
+        asset: Asset,
+    },
 }
 
 impl ConversationCommand {
@@ -236,6 +245,7 @@ impl ConversationCommand {
             | Self::Pick { .. }
             | Self::StartMail { .. }
             | Self::AddNote { .. }
+            | Self::KeepDraftFile { .. }
             | Self::Whisper { .. }
             | Self::Assign { .. }
             | Self::Close { .. }
@@ -308,6 +318,7 @@ stored_commands! {
         NameCustomer { contact, name }
         LinkCustomer { contact, customer }
         UnlinkCustomer { contact }
+        KeepDraftFile { contact, asset }
     }
 }
 

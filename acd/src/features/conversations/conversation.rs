@@ -1,9 +1,12 @@
 //! The state of one conversation.
 
+use alloc::vec::Vec;
+
 use prost::Message;
 use proto::stored::v1;
 
 use super::ThreadClock;
+use crate::asset::Asset;
 use crate::codec::stored::{Stored, stored_messages};
 use crate::collections::digest::Digest;
 use crate::features::ItemKind;
@@ -66,6 +69,8 @@ pub struct Conversation {
     pub parked_until: Option<LogTime>,
     /// Whether replies can name their recipients.
     pub has_envelope: bool,
+    /// The latest files that agents have uploaded for replies, oldest first.
+    pub draft_files: Vec<Asset>,
 }
 
 impl Conversation {
@@ -96,6 +101,7 @@ impl Conversation {
             owner: None,
             parked_until: None,
             has_envelope: false,
+            draft_files: Vec::new(),
         }
     }
 
@@ -150,7 +156,7 @@ stored_messages! {
     Conversation {
         contact, inbox, thread, last_seq, customer_seq, read_seq, replied_seq, accepted_seq,
         deliveries, customer_left, first_index, seen_seq, failed_seq, ended_unread, is_extra_offer,
-        returned_from, clock, continues, owner, has_envelope;
+        returned_from, clock, continues, owner, has_envelope, draft_files;
         parked_until as parked_until_ms,
         first_reply as first_reply_at_ms,
         customer_typing_until as customer_typing_until_ms,

@@ -59,3 +59,5 @@ pub const SCREENSHOT_BYTES_MAX: usize = 2 << 20;
 pub const CHAT_SCREENSHOTS_MAX: usize = 10;
 /// Maximum number of stored screenshots. The oldest make room.
 pub const SCREENSHOTS_MAX: usize = 1_000;
+/// Maximum number of uploaded files that a conversation keeps for replies. The oldest make room.
+pub const DRAFT_FILES_MAX: usize = 50;

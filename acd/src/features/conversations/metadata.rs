@@ -34,6 +34,7 @@ pub(super) fn of(command: &C) -> CommandMetadata<'_> {
         }
         C::Send { content, .. } if content.has_envelope() => level::SHARED_INBOX,
         C::ReportBounce { .. } => level::RELIABLE_MESSAGES,
+        C::KeepDraftFile { .. } => level::CALL_PRIVACY,
         _ => level::CONVERSATIONS,
     };
     let metadata = unaudited_metadata(since, roles);
@@ -45,6 +46,7 @@ pub(super) fn of(command: &C) -> CommandMetadata<'_> {
         C::Send { content, .. } if !content.attachments.is_empty() => metadata
             .via_dedicated_method("a reply with attachments must be sent to the Messages service"),
         C::ReportBounce { .. } => metadata.nodes_only("report a failed reply with ReportDelivery"),
+        C::KeepDraftFile { .. } => metadata.nodes_only("upload a file with UploadAttachment"),
         C::DeleteInbox { inbox } => centre_wide_metadata("inbox delete", since, &[Role::Admin])
             .with_subject(Subject::Other(inbox.as_str())),
         C::Release { contact, .. } => {

@@ -24,6 +24,7 @@ mod clock;
 mod command;
 mod conversation;
 mod customer_table;
+mod drafts;
 mod extra_offers;
 mod inactive;
 mod inbox;
@@ -296,6 +297,7 @@ impl Feature for Conversations {
         let entries = self.inboxes.values().flat_map(|state| state.outbox.iter());
         assets.extend(entries.flat_map(|entry| &entry.assets));
         assets.extend(self.screenshots.iter().map(|screenshot| screenshot.asset));
+        assets.extend(self.live.iter().flat_map(|conversation| &conversation.draft_files));
     }
 
     fn is_allowed_on_island(_: &Command) -> bool {
@@ -318,7 +320,9 @@ impl Feature for Conversations {
         centre.update_customer_indexes();
         centre.erase_thread_data(ErasedIds::Hashes(customers));
         if let Some(key) = centre.erasures.key() {
-            centre.discard_replies_to(|id| customers.contains(&proto::erased::hashed(key, id)));
+            let is_erased = |id: &str| customers.contains(&proto::erased::hashed(key, id));
+            centre.discard_replies_to(is_erased);
+            centre.release_draft_files(is_erased);
         }
     }
 

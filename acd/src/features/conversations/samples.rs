@@ -6,6 +6,7 @@ use super::{
     ConversationCommand as C, ConversationRoute, InboxProgress, MessageContent, MessageOrigin,
     ReturnRoute,
 };
+use crate::asset::{Asset, AssetId};
 use crate::channel::Channel;
 use crate::command::Command;
 use crate::config::Priority;
@@ -47,6 +48,7 @@ pub(super) fn commands() -> Vec<Command> {
         C::Block { contact: contact() },
         C::Unblock { contact: contact() },
         C::UnlinkCustomer { contact: contact() },
+        C::KeepDraftFile { contact: contact(), asset: Asset { id: AssetId([7; 32]), bytes: 9 } },
     ];
     for full in [false, true] {
         commands.extend([

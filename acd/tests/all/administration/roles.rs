@@ -185,7 +185,7 @@ table! {
         Cv::Lease { .. } | Cv::Receive { .. } | Cv::ReportDelivery { .. } | Cv::ReportBounce { .. }
         | Cv::CustomerTyping { .. } | Cv::RenewPresence { .. } | Cv::Leave { .. }
     ) => conversations::receive(acd::channel::Channel::Chat, "t", "hello") => [Ingress, Gateway];
-    C::Conversation(Cv::Send { .. } | Cv::AgentTyping { .. } | Cv::MarkRead { .. }) =>
+    C::Conversation(Cv::Send { .. } | Cv::AgentTyping { .. } | Cv::MarkRead { .. } | Cv::KeepDraftFile { .. }) =>
         Cv::AgentTyping { contact: contact("c1"), token: TOKEN } => [Agent, Gateway];
     C::Conversation(Cv::Park { .. } | Cv::Pick { .. } | Cv::StartMail { .. } | Cv::AddNote { .. }) =>
         Cv::Pick { contact: contact("c1") } => [Agent, Gateway];

@@ -15,6 +15,7 @@ conversation-rejected-inbound-assets = only an agent's reply can refer to assets
 conversation-rejected-channel = a conversation's channel is chat, email or message
 conversation-rejected-attachment-method = a reply with attachments must be sent to the Messages service
 conversation-rejected-inboxes-method = this command must be sent to the Inboxes service
+conversation-rejected-upload-method = upload a file with UploadAttachment
 conversation-rejected-bounce-method = report a failed reply with ReportDelivery
 conversation-rejected-set-aside-kind = set-aside message
 conversation-rejected-park-chat = a web chat cannot be parked

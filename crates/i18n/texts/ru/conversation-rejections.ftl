@@ -13,6 +13,7 @@ conversation-rejected-inbound-assets = ссылаться на ресурсы м
 conversation-rejected-channel = каналом переписки должен быть chat, email или message
 conversation-rejected-attachment-method = ответ с вложениями нужно отправлять сервису Messages
 conversation-rejected-inboxes-method = эту команду нужно отправлять в службу Inboxes
+conversation-rejected-upload-method = загружайте файл методом UploadAttachment
 conversation-rejected-bounce-method = сообщайте о недоставленном ответе командой ReportDelivery
 conversation-rejected-set-aside-kind = отложенное сообщение
 conversation-rejected-park-chat = веб-чат нельзя отложить

@@ -13,6 +13,7 @@ conversation-rejected-inbound-assets = посилатися на ресурси 
 conversation-rejected-channel = каналом листування має бути chat, email або message
 conversation-rejected-attachment-method = відповідь із вкладеннями треба надсилати сервісу Messages
 conversation-rejected-inboxes-method = цю команду слід надсилати до служби Inboxes
+conversation-rejected-upload-method = завантажуйте файл методом UploadAttachment
 conversation-rejected-bounce-method = повідомляйте про недоставлену відповідь командою ReportDelivery
 conversation-rejected-set-aside-kind = відкладене повідомлення
 conversation-rejected-park-chat = вебчат не можна відкласти

@@ -1,7 +1,7 @@
 //! Leases, ownership, outboxes and deletion of inboxes.
 
 use acd::command::ClusterCommand;
-use acd::features::conversations::limits::{INBOXES_MAX, LEASE_DURATION};
+use acd::features::conversations::limits::{DRAFT_FILES_MAX, INBOXES_MAX, LEASE_DURATION};
 use acd::features::conversations::{InboxProgress, MessageBody};
 use acd::ids::NodeId;
 use acd::level;
@@ -93,6 +93,28 @@ fn reply_and_attachment_outlive_the_contact_until_delivery() {
     }
     assert_eq!(deliveries(&s), [None]);
     assert!(s.centre.assets().is_empty());
+}
+
+#[test]
+fn draft_files_are_released_only_by_their_own_customers_erasure() {
+    let (mut s, id) = answered(Channel::Email);
+    let keep = |n| C::KeepDraftFile { contact: contact(&id), asset: asset(n) };
+    for n in (0..=DRAFT_FILES_MAX as u16).chain([5]) {
+        s.apply_ok("anna", keep(n));
+    }
+    let erase = |customer, contacts| {
+        let (customers, recordings) = (vec![customer], vec![]);
+        ClusterCommand::Erase { key: 7, customers, recordings, contacts }
+    };
+    s.apply_ok("olena", erase(1, vec![contact("other")]));
+    s.centre = restored(&s.centre);
+    assert_eq!(s.centre.assets(), (1..=DRAFT_FILES_MAX as u16).map(asset).collect());
+    erase_customer(&mut s);
+    assert!(s.centre.assets().is_empty());
+    s.apply_ok("anna", keep(1));
+    s.apply_ok("olena", erase(2, vec![contact(&id)]));
+    assert!(s.centre.assets().is_empty());
+    assert_eq!(s.refused("anna", keep(1)).code(), "unknown");
 }
 
 #[test]

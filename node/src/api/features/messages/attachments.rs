@@ -1,8 +1,11 @@
 //! The files that are assets: agents' attachments until their delivery, and visitors' screenshots.
 
 use acd::channel::Channel;
+use acd::command::Submission;
+use acd::features::conversations::ConversationCommand;
 use acd::ids::{ContactId, InboxId, PrincipalId, ThreadKey};
-use i18n::error_text;
+use acd::level;
+use i18n::{error_text, rejection_error};
 use openraft_rt::AsyncRuntime;
 use proto::ATTACHMENT_BYTES_MAX;
 use proto::api::v1 as api;
@@ -14,6 +17,7 @@ use super::{MessagesService, check_current, check_inbox_access};
 use crate::api::reads::service::{Viewer, malformed, not_found_status};
 use crate::errors;
 use crate::rpc::Caller;
+use crate::submit::Answer;
 
 impl<RT: AsyncRuntime> MessagesService<RT> {
     pub(super) async fn store_attachment(
@@ -40,7 +44,20 @@ impl<RT: AsyncRuntime> MessagesService<RT> {
             }
         });
         check.await?;
-        Ok(self.node.assets().publish(request.content).await?.into())
+        let asset = self.node.assets().publish(request.content).await?;
+        if self.node.state().view().centre().version() < level::CALL_PRIVACY {
+            return Ok(asset.into());
+        }
+        let keep = ConversationCommand::KeepDraftFile { contact: id, asset };
+        match self.node.router().call(&Submission::new(caller.clone(), keep.into())).await {
+            Answer::Committed { .. } => Ok(asset.into()),
+            Answer::Rejected { code, message, values, .. } => {
+                Err(errors::not_found(rejection_error(&code, message, values)))
+            }
+            Answer::Unavailable { message, .. } | Answer::Unknown { message } => {
+                Err(errors::unavailable(errors::relayed(message)))
+            }
+        }
     }
 
     pub(super) async fn store_screenshot(

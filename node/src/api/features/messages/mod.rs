@@ -144,6 +144,7 @@ fn encode_section(centre: &Centre, agent: &acd::agent::Agent) -> Vec<u8> {
         stored::Conversation {
             present_until_ms: None,
             agent_typing_until_ms: 0,
+            draft_files: Vec::new(),
             ..conversation.into()
         }
     });
