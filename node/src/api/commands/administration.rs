@@ -24,7 +24,7 @@ use super::monitoring::PendingMonitorRequest;
 use crate::api::auth::admission::check_admission;
 use crate::api::auth::api_keys::is_allowed_for_api_key;
 use crate::api::auth::visibility::VisibleScope;
-use crate::api::common::audit_reason::check_contact_reason;
+use crate::api::common::audit_reason::{affected_contacts, check_reason, customer_identifiers};
 use crate::api::common::intake::{
     Intake, admin_submission, authenticated_caller, caller, refused, rejection_response,
 };
@@ -82,7 +82,11 @@ impl<RT: AsyncRuntime> AdministrationService<RT> {
         }
         match self.build_submission(&caller, request, reason, command) {
             Ok(submission) => {
-                check_contact_reason(self.state.view().centre(), &submission)?;
+                let contacts = affected_contacts(self.state.view().centre(), &submission.command);
+                let reason = submission.reason.as_ref().map(|reason| reason.as_str());
+                if let Some(retry) = self.check_contacts_reason(reason, contacts).await? {
+                    return Ok(retry);
+                }
                 if let Err(why) = self.prepare(&submission).await {
                     tracing::warn!(caller = %caller.principal, %why, "administrative request rejected");
                     return Ok(rejection_response(&why));
@@ -96,6 +100,26 @@ impl<RT: AsyncRuntime> AdministrationService<RT> {
                 Ok(self.intake.submit_decoded(&submission).await)
             }
             Err(rejection) => Ok(rejection_response(&rejection)),
+        }
+    }
+
+    /// Rejects a `reason` that identifies the customer of one of `contacts`.
+    ///
+    /// Returns `None` if the action may proceed, or an "unavailable" response if the node cannot
+    /// read its records.
+    pub(crate) async fn check_contacts_reason(
+        &self,
+        reason: Option<&str>,
+        contacts: Vec<ContactId>,
+    ) -> Result<Option<Response<Answer>>, Status> {
+        if reason.is_none() || contacts.is_empty() {
+            return Ok(None);
+        }
+        let (state, records) = (self.state.clone(), self.records.clone());
+        let found = RT::spawn_blocking(move || customer_identifiers(&state, &records, &contacts));
+        match found.await.map_err(errors::internal)? {
+            Ok(identifiers) => check_reason(reason, &identifiers).map(|()| None),
+            Err(error) => Ok(Some(unreadable_response(NOT_EXECUTED_PREFIX, &error))),
         }
     }
 

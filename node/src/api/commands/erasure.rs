@@ -25,7 +25,7 @@ use acd::features::quality::{Review, ReviewTarget};
 use acd::ids::{ContactId, RequestId};
 use acd::limits::{CUSTOMER_BYTES_MAX, ERASED_CONTACTS_MAX, ERASED_RECORDINGS_MAX};
 use acd::record::{Amended, ContactRecord, Record};
-use acd::text::{Attributes, Label};
+use acd::text::Label;
 use acd::time::{LogTime, Millis};
 use i18n::numbers::customer_id_variants;
 use openraft_rt::AsyncRuntime;
@@ -42,7 +42,7 @@ use tonic::metadata::MetadataValue;
 use tonic::{Request, Response, Status};
 
 use super::administration::{AdministrationService, NOT_EXECUTED_PREFIX};
-use crate::api::common::audit_reason::check_reason;
+use crate::api::common::audit_reason::{check_reason, with_full_name};
 use crate::api::common::intake::{authenticated_caller, refused};
 use crate::api::common::missing_records::{
     may_be_on_peer, retry_later_response, unreadable_response,
@@ -282,14 +282,8 @@ struct CustomerReferences {
 }
 
 impl CustomerReferences {
-    fn add_identifiers(&mut self, ids: Vec<String>, attributes: &Attributes) {
-        // A single word, such as "Customer", may be a placeholder.
-        let name = attributes.value("name").filter(|name| name.trim().contains(' '));
-        self.identifiers.extend(ids.into_iter().chain(name));
-    }
-
     fn add(&mut self, contact: &ContactRecord, names: &[String]) {
-        self.add_identifiers(contact.customers(), &contact.attributes);
+        self.identifiers.extend(with_full_name(contact.customers(), &contact.attributes));
         for written in contact.customers_as_written().iter().filter(|name| !name.is_ascii()) {
             if names.iter().any(|name| *name == canonical(written)) {
                 self.spellings.insert(plain(written).into_owned());
@@ -374,7 +368,7 @@ fn collect_customer_references(
             let details = contact.details.as_deref();
             found.recordings.extend(details.and_then(|details| details.recording.clone()));
             found.live.insert(contact.id.clone());
-            found.add_identifiers(contact.customers(), &contact.attributes);
+            found.identifiers.extend(with_full_name(contact.customers(), &contact.attributes));
         }
     }
     Ok(found)
@@ -393,6 +387,7 @@ mod tests {
     use acd::Centre;
     use acd::record::Amendment;
     use acd::reply::Reply;
+    use acd::text::Attributes;
     use storage::records::MemoryIndex;
     use storage::testing::contact;
 

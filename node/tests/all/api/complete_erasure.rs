@@ -1,14 +1,19 @@
-//! An erasure leaves nothing of its customer: not in the audit log, and not in a late voicemail.
+//! An erasure leaves nothing of its customer in the audit log, a late voicemail or a draft.
 
+use acd::asset::Asset;
 use acd::channel::{Channel, Channels};
-use acd::command::ConfigCommand;
+use acd::command::{ConfigCommand, WorkCommand};
 use acd::config::QueueConfig;
+use acd::features::conversations::{ConversationCommand, ConversationRoute, MessageContent};
 use acd::features::prompts::wav;
-use acd::ids::{ContactId, QueueId};
+use acd::ids::{ContactId, InboxId, OfferToken, QueueId, ThreadKey};
+use acd::reply::Reply;
 use acd::text::{Attributes, Label};
 use proto::api::v1 as api;
 use proto::api::v1::change_do_not_call_request::Change;
 use proto::api::v1::do_not_call_client::DoNotCallClient;
+use proto::api::v1::inboxes_client::InboxesClient;
+use proto::api::v1::messages_client::MessagesClient;
 use proto::api::v1::voicemails_client::VoicemailsClient;
 use proto::stored::v1 as stored;
 use proto::stored::v1::contact_command;
@@ -56,6 +61,23 @@ async fn reason_that_identifies_the_customer_is_rejected() {
     invalid(DoNotCallClient::with_origin(centre.channel(1, "sasha"), origin()).change(add)).await;
 
     centre.hang_up("c-1").await;
+    let contact = ContactId::new("c-1").unwrap();
+    for command in [
+        ConversationCommand::UnlinkCustomer { contact: contact.clone() },
+        ConversationCommand::Close { contacts: vec![ContactId::new("c-0").unwrap(), contact] },
+    ] {
+        let submit = async |reason: &str| {
+            let (request, reason) = (Some(request()), Some(reason.to_owned()));
+            let command = Some((&command).into());
+            InboxesClient::with_origin(centre.shared_channel(1, "sasha"), origin())
+                .submit(api::SubmitInboxRequest { request, reason, command })
+                .await
+        };
+        for reason in ["not 044 123 45 67", "greta@example.org objects", "Greta Holm objects"] {
+            assert!(invalid(submit(reason)).await.contains("audit log"), "{reason}");
+        }
+        submit("mistake in c-1").await.unwrap();
+    }
     for reason in ["(044) 123-45-67 asked", "Request from Greta@example.org", "GRETA HOLM, by post"]
     {
         let message =
@@ -98,4 +120,39 @@ async fn voicemail_from_before_the_erasure_is_discarded() {
             .voicemail(&ContactId::new(contact).unwrap());
         assert_eq!(audio.is_some(), is_kept, "{contact}");
     }
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn erasure_releases_only_its_own_customers_draft_files() {
+    let centre = TestCentre::open("").await;
+    let billing = QueueId::new("billing").unwrap();
+    let mut queue = QueueConfig::new(billing.clone(), label("Billing"));
+    queue.channels = Channels::of(&[Channel::Message]);
+    centre.configure(ConfigCommand::PutQueue { config: queue, expected: None }).await;
+    centre.log_in(1, "anna").await;
+    let mut drafts = Vec::new();
+    for (thread, customer) in [("erased", NUMBER), ("kept", "+380671112233")] {
+        let from = Attributes::default().with_appended("from", customer).unwrap();
+        let receive = ConversationCommand::Receive {
+            inbox: InboxId::new("sms").unwrap(),
+            thread: ThreadKey::new(thread).unwrap(),
+            id: label(thread),
+            content: MessageContent::plain("hello").unwrap(),
+            route: Some(ConversationRoute::new(billing.clone(), Channel::Message, from).into()),
+            progress: None,
+        };
+        let Reply::Posted { contact, .. } = centre.submit(1, "edge", receive).await else {
+            panic!()
+        };
+        let token = OfferToken(centre.wait_offer_token(contact.as_str()).await);
+        centre.submit(1, "anna", WorkCommand::Accept { contact: contact.clone(), token }).await;
+        let client = MessagesClient::with_origin(centre.channel(1, "anna"), origin());
+        let file =
+            api::UploadAttachmentRequest { contact: contact.to_string(), content: thread.into() };
+        let asset = with_retry(async || client.clone().upload_attachment(file.clone()).await).await;
+        drafts.push(Asset::try_from(asset).unwrap());
+    }
+    erase(&centre).await;
+    centre.cluster.assert_converged().await;
+    assert_eq!(centre.cluster.node(3).state().view().centre().assets(), [drafts[1]].into());
 }

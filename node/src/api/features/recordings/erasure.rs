@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use acd::command::{ClusterCommand, Submission};
-use acd::ids::RequestId;
+use acd::ids::{ContactId, RequestId};
 use acd::level;
 use acd::rejection::Rejection;
 use acd::text::Label;
@@ -100,6 +100,12 @@ impl<RT: AsyncRuntime> RecordingService<RT> {
                 }
                 false => retry_later_response("an unreachable node may hold recordings"),
             });
+        }
+        let contacts = found.problems.iter().filter_map(|it| it.contact.as_deref());
+        let contacts: Vec<_> = contacts.filter_map(|id| ContactId::new(id).ok()).collect();
+        let checked = administration.check_contacts_reason(reason.as_deref(), contacts);
+        if let Some(retry) = checked.await? {
+            return Ok(retry);
         }
         let references = found.problems.iter().filter_map(|problem| problem.reference.as_ref());
         let listed: BTreeSet<_> = ids.iter().chain(references).collect();

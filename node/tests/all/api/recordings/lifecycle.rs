@@ -197,6 +197,10 @@ async fn damaged_parts_raise_an_alarm_until_repaired_erased_or_expired() {
     assert!(listed.parts[0].sites.is_empty(), "identified by its contact's record");
     assert_eq!(store.read(1, "lida", &erased).await, Err(Code::DataLoss));
 
+    let (reason, ids) = (Some(format!("call from {CUSTOMER}")), vec![id_of(&erased)]);
+    let identifying = api::EraseRecordingsRequest { request: Some(request()), reason, ids };
+    assert!(invalid(store.client(1, ADMIN).erase(identifying)).await.contains("audit log"));
+
     store.erase_customer().await;
     store.wait_deleted(&erased).await;
     store.keep_billing_for(10).await;
