@@ -9,6 +9,7 @@ use acd::roles::{Role, Roles};
 use acd::ssh_key::PublicKey;
 use acd::time::Millis;
 
+use crate::cluster::islands::{enable_island_mode, merge, partition};
 use crate::scene::*;
 use crate::state_machine::snapshots::restored;
 
@@ -181,6 +182,24 @@ fn binding_survives_deactivation_but_not_removal() {
     let principal = principal("petro");
     s.apply_ok("olena", ConfigCommand::DeletePrincipal { principal, expected: None });
     assert_eq!(account(&s, "petro"), None, "the name may be reused");
+}
+
+#[test]
+fn island_enforces_bindings_and_its_own_yield_to_the_clusters() {
+    let mut s = Scene::new();
+    enable_island_mode(&mut s);
+    s.apply_ok("node-1", bind("vira", "7", None));
+    let proof = Some(invite(&mut s, "olena", 1));
+    let mut island = partition(&mut s);
+    assert_eq!(account(&island, "7"), Some("vira"));
+    assert_eq!(island.refused("node-1", bind("vira", "namesake", None)).code(), "not-yours");
+    assert!(island.try_as("node-1", bind("olena", "1", proof)).is_err());
+    island.apply_ok("node-1", bind("taras", "8", None));
+    island.apply_ok("node-1", bind("petro", "namesake", None));
+    s.apply_ok("node-2", bind("petro", "9", None));
+    merge(&mut s, &mut island);
+    let accounts = ["7", "8", "9", "namesake", "1"].map(|subject| account(&s, subject));
+    assert_eq!(accounts, [Some("vira"), Some("taras"), Some("petro"), None, None]);
 }
 
 #[test]

@@ -2,12 +2,15 @@
 
 mod access_matrix;
 mod backups;
+mod call_consent;
 mod centre;
 mod commands;
 mod complete_erasure;
 mod customer_links;
 mod customer_spellings;
 mod dashboards;
+mod dialling_prefixes;
+mod do_not_call;
 mod erasure_lists;
 mod export_pages;
 mod grpc;

@@ -1,6 +1,8 @@
 //! Refusals, withdrawn previews, returned calls and the default frequency limit.
 
 use acd::command::{ConfigCommand, WorkCommand};
+use acd::config::{Calendar, Interval};
+use acd::ids::CalendarId;
 use acd::level::CAMPAIGN_SAFEGUARDS;
 use acd::text::Label;
 
@@ -148,4 +150,22 @@ fn number_gets_three_calls_a_day_by_default() {
     s.refused("node-1", same_number(&s, 3));
     s.advance(Millis::minutes(62));
     s.apply_ok("node-1", same_number(&s, 3));
+}
+
+#[test]
+fn campaign_stops_when_its_calendar_expires() {
+    for level in [CAMPAIGN_SAFEGUARDS - 1, CAMPAIGN_SAFEGUARDS] {
+        let mut s = with_campaign(Scene::at_level(level), DialMode::Progressive);
+        let (id, covers_until) = (CalendarId::new("office").unwrap(), LogTime(s.now + 5_000));
+        let open = vec![Interval { start: today(&s), end: covers_until }];
+        let config = Calendar { id: id.clone(), name: label("Office"), open, covers_until };
+        s.apply_ok("olena", ConfigCommand::PutCalendar { config, expected: None });
+        s.put_queue(QueueConfig { calendar: Some(id), ..sales() });
+        assert!(s.centre.open_campaign_queue(campaign(&s)).is_some());
+        s.advance(seconds(5));
+        let dialled = s.try_as("node-1", order(&s, 0, false));
+        assert_eq!(dialled.is_ok(), level < CAMPAIGN_SAFEGUARDS, "{dialled:?}");
+        s.call("inbound", "sales", "kyiv");
+        assert!(is_open(&s, "inbound"), "the queue still admits callers");
+    }
 }
