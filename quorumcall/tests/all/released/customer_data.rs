@@ -5,7 +5,8 @@
 //! [`Customer::reads`]. If the format hides plain text, also extend [`Customer::traces`].
 
 use std::fs;
-use std::path::Path;
+use std::io::ErrorKind;
+use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::sync::Arc;
 
@@ -18,7 +19,8 @@ use client::Client;
 use proto::api::v1 as api;
 use proto::stored::v1::{RecordingPart, RecordingTranscript, TranscriptSegment};
 use storage::disk::RealDisk;
-use storage::records::{MemoryIndex, RecordStore};
+use storage::records::{COLUMN_DIR, MemoryIndex, RecordStore};
+use storage::testing::column_file_contains;
 use test_support::{label, principal};
 
 use super::cluster::{NODES, ReleasedCluster, endpoint, wait_for};
@@ -124,7 +126,25 @@ impl Customer {
         if records.contains(self.marker) || records.contains(self.number) {
             traces.push(data_dir.join("records").display().to_string());
         }
+        traces.extend(self.column_traces(data_dir));
         traces
+    }
+
+    /// Returns the column files in a node's data directory that hold the customer's marker or number.
+    pub fn column_traces(&self, data_dir: &Path) -> Vec<String> {
+        let has_trace = |file: &PathBuf| {
+            let content = match fs::read(file) {
+                // The running node has removed the file.
+                Err(error) if error.kind() == ErrorKind::NotFound => return false,
+                content => content.expect("readable"),
+            };
+            let has = |text| column_file_contains(content.clone(), text).expect("a column file");
+            has(self.marker) || has(self.number)
+        };
+        let files = fs::read_dir(data_dir.join(COLUMN_DIR)).into_iter().flatten().flatten();
+        let files = files.map(|file| file.path());
+        let complete = files.filter(|file| file.extension().is_some_and(|it| it == "parquet"));
+        complete.filter(has_trace).map(|file| file.display().to_string()).collect()
     }
 
     fn attributes(&self) -> Attributes {

@@ -17,7 +17,7 @@ use super::cluster::{
 use super::customer_data::Customer;
 use super::environment::{AFTER_LEVEL_6, run_at};
 use super::level_6::{FIXTURE, LEVEL};
-use crate::sites::text;
+use crate::sites::{TEST_TIMEOUT, text};
 
 /// The time that the release may take to erase. Assets take the longest: with their grace period of
 /// three minutes, up to five garbage collections, which are slightly more than a minute apart.
@@ -63,6 +63,15 @@ fn traces_of_erased(cluster: &ReleasedCluster) -> Vec<String> {
     NODES.map(|node| traces(cluster.data_dir(node))).concat()
 }
 
+/// Waits until every node has built a column file with data of `customer`.
+fn wait_for_column_files(cluster: &ReleasedCluster, customer: &Customer) {
+    wait_for(TEST_TIMEOUT, || {
+        let has_file = |node| !customer.column_traces(&cluster.data_dir(node)).is_empty();
+        let is_built = NODES.into_iter().all(has_file);
+        is_built.then_some(()).ok_or(format!("no column file has {}", customer.id))
+    });
+}
+
 fn assert_only_erased_data_is_gone(cluster: &ReleasedCluster) {
     cluster.catch_up();
     [OLD, NEW].iter().for_each(|customer| customer.assert_unreadable(cluster));
@@ -82,6 +91,7 @@ fn release_reads_and_erases_everything_written_before_finalisation() {
         replace_binary(&mut cluster, released, current);
         NEW.write(&cluster);
         cluster.take_snapshots();
+        wait_for_column_files(&cluster, &NEW);
         KEPT.write(&cluster);
         cluster.catch_up();
         [OLD, NEW, KEPT].iter().for_each(|customer| customer.assert_readable(&cluster));
@@ -89,7 +99,7 @@ fn release_reads_and_erases_everything_written_before_finalisation() {
         replace_binary(&mut cluster, current, released);
         [OLD, NEW, KEPT].iter().for_each(|customer| customer.assert_readable(&cluster));
         let traces = NEW.traces(&cluster.data_dir(1)).join("\n");
-        for store in ["assets", "events", "log", "recordings", "records"] {
+        for store in ["assets", "columns", "events", "log", "recordings", "records"] {
             assert!(traces.contains(&format!("node-1/{store}")), "no trace in {store}: {traces}");
         }
         LATE.write(&cluster);
@@ -106,6 +116,7 @@ fn release_reads_and_erases_everything_written_before_finalisation() {
         cluster.finalise_upgrade();
         [KEPT, LATE].iter().for_each(|customer| customer.wait_until_attributed(&cluster));
         cluster.take_snapshots();
+        wait_for_column_files(&cluster, &LATE);
         assert_only_erased_data_is_gone(&cluster);
         cluster.stop(&NODES);
         let mut run = node_command(released, "run", &cluster.data_dir(1));
