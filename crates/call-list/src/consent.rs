@@ -156,7 +156,7 @@ impl ConsentCheck {
             return;
         }
         let mut values = self.list(Effect::Undecided, "undecided");
-        if self.answers.is_some_and(|it| it.is_yes_or_no() || it.is_unanswered())
+        if self.answers.is_some_and(|it| it.may_be_yes_or_no() || it.is_unanswered())
             && self.permits_without_yes()
         {
             report.require_meaning(sheet, self.column, &[CONSENT, EVIDENCE]);

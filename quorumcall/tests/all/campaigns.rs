@@ -346,11 +346,17 @@ fn refusal_in_a_newer_file_stops_the_stored_rows_of_all_campaigns() {
     assert!(output.contains("stopped by the file's refusals: 1"), "{output}");
     assert_eq!(centre.campaign()["results"], json!({ "pending": 1, "do-not-call": 1 }));
 
-    centre.write("other.csv", "Phone,Opt-in\n+380501234567,no\n+380631234567,yes\n");
+    centre.write("more.csv", "Phone\n+380671110000\n");
+    centre.ok(ADMIN, "campaign add spring --list more.csv --yes");
+    centre.write("other.csv", "Phone,Opt-in\n+380671110000,no\n");
     let other =
         "campaign create loans --list other.csv --queue loans --caller-id +380442000000 --paused";
+    let output = centre.fails("vera", other, "no usable rows");
+    assert!(output.contains("stopped by the file's refusals: 1"), "{output}");
+
+    centre.write("other.csv", "Phone,Opt-in\n+380501234567,no\n+380631234567,yes\n");
     centre.ok("vera", other);
-    assert_eq!(centre.campaign()["results"], json!({ "do-not-call": 2 }));
+    assert_eq!(centre.campaign()["results"], json!({ "do-not-call": 3 }));
     let audit = centre.json("audit list --linearizable").to_string();
     assert!(audit.contains("\"campaign refuse\"") && !audit.contains(SUBSCRIBER), "{audit}");
 }

@@ -20,7 +20,14 @@ fn empty_or_unknown_answer_is_no_consent() {
         ("phone,Consent\n@1,cofnięta\n@2,agreed", "consent_value"),
         ("phone,Consent\n@1,cofnięta\n@3,no", "consent_value"),
         ("phone,Consent\n@1,\n@3,withdrawn", "consent_value"),
+        ("phone,Consent\n@1,नहीं\n@2,हाँ", "consent_value"),
+        ("phone,Consent\n@1,hapana\n@2,ndiyo", "consent_value"),
+        ("phone,Consent\n@1,requested\n@2,received", "consent_value"),
+        ("phone,Consent\n@1,\n@2,active\n@3,inactive", "consent_value"),
+        ("phone,Згода\n@1,\n@2,підписано", "consent_value"),
+        ("phone,Consent\n@1,1899-12-30\n@2,2026-11-02", "consent_value"),
         ("phone,Opt-in\n@1,\n@3,", "column"),
+        (&late_answer.replace("yes", "ndiyo"), "column"),
         (&late_answer, "column"),
     ] {
         let list = read(expand(file));
@@ -29,9 +36,22 @@ fn empty_or_unknown_answer_is_no_consent() {
 }
 
 #[test]
+fn deciding_one_unknown_answer_permits_no_other() {
+    let file = expand("phone,Consent\n@1,კი\n@2,არა\n@3,");
+    let decide = |values: &[&str]| {
+        let consent_values = values.iter().map(ToString::to_string).collect();
+        read_with(&file, &ListOptions { consent_values, ..options("380") }).unwrap()
+    };
+    assert_eq!(open_decisions(&decide(&["კი=call"])), ["consent_value"]);
+    assert_eq!(numbers(&decide(&["კი=call", "არა=exclude", "=exclude"])), expand("@1"));
+}
+
+#[test]
 fn free_text_evidence_needs_no_decision() {
     for file in [
         "phone,Consent\n@1,Web form 2026-11-02\n@2,",
+        "phone,Consent\n@1,verbal\n@2,анкета",
+        "phone,Consent,Consent source\n@1,yes,Messe\n@2,yes,Katalog",
         "phone,Consent,Consent date\n@1,yes,2026-11-02\n@2,yes,",
     ] {
         assert_eq!(numbers(&read(expand(file))), expand("@1 @2"), "{file}");

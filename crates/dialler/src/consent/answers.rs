@@ -1,7 +1,7 @@
 //! Tells a column of yes and no from a column of free-text evidence, such as "Web form 2026-11-02".
 
-use super::terms::Terms;
-use super::{Statement, is_evidence_heading, is_placeholder};
+use super::terms::{Term, Terms};
+use super::{Statement, is_evidence_heading, is_null_date, is_placeholder};
 
 /// The longest cell that can be an answer. Longer cells are text, and are not analysed.
 const ANSWER_BYTES_MAX: usize = 40;
@@ -17,6 +17,8 @@ pub struct AnswerTally {
     /// Values such as "withdrawn", which occur in both kinds of column.
     refusals: u64,
     texts: u64,
+    /// The texts that may be answers in unknown words.
+    labels: u64,
 }
 
 impl AnswerTally {
@@ -37,7 +39,11 @@ impl AnswerTally {
             Permission if self.is_bare_heading && is_bare() => self.has_yes = true,
             No | Mark | Cross | Date => self.answers += 1,
             Refusal | Negative => self.refusals += 1,
-            _ => self.texts += 1,
+            _ if is_null_date(cell) => self.answers += 1,
+            _ => {
+                self.texts += 1;
+                self.labels += u64::from(is_short && is_label(cell));
+            }
         }
     }
 
@@ -47,6 +53,7 @@ impl AnswerTally {
         self.answers += other.answers;
         self.refusals += other.refusals;
         self.texts += other.texts;
+        self.labels += other.labels;
     }
 
     /// Returns whether the column has a "yes", or no more texts than answers. Only a clear "yes"
@@ -58,8 +65,22 @@ impl AnswerTally {
                 && self.answers >= self.texts
     }
 
+    /// Like [`Self::is_yes_or_no`], but counts unknown words such as "valid" as answers. This suits
+    /// an import, whose user can decide on them.
+    pub fn may_be_yes_or_no(&self) -> bool {
+        let (answers, texts) = (self.answers + self.labels, self.texts - self.labels);
+        Self { answers, texts, ..*self }.is_yes_or_no()
+    }
+
     /// Returns whether a `Consent` column has no value at all, as if no customer had ticked its box.
     pub fn is_unanswered(&self) -> bool {
         self.is_bare_heading && !self.has_yes && self.answers + self.refusals + self.texts == 0
     }
+}
+
+/// Returns whether `cell` has one or two words that name neither a record nor a source of consent.
+fn is_label(cell: &str) -> bool {
+    cell.split_whitespace().count() <= 2
+        && !cell.contains(|c: char| c.is_ascii_digit())
+        && !Terms::of(cell).has(&[Term::Source, Term::Call, Term::OtherChannel])
 }

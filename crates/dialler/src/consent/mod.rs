@@ -182,7 +182,7 @@ impl ConsentRule {
         if self == Self::Evidence {
             let mut tally = AnswerTally::new(heading);
             sample.iter().for_each(|cell| tally.add(cell));
-            return if tally.is_yes_or_no() { Self::Consent } else { self };
+            return if tally.may_be_yes_or_no() { Self::Consent } else { self };
         }
         if self.concerns_consent() {
             return self;
@@ -307,6 +307,22 @@ fn is_placeholder(cell: &str) -> bool {
     ["", "-", "–", "—", "n/a", "null"].iter().any(|it| cell.eq_ignore_ascii_case(it))
 }
 
+/// Returns whether `cell` begins with a date that stands for a missing value in a spreadsheet or a
+/// database, such as 1899-12-30.
+fn is_null_date(cell: &str) -> bool {
+    let mut fields = cell.trim().split(['-', '.', '/', ' ', 'T']);
+    let (Some(first), Some(second), Some(third)) = (fields.next(), fields.next(), fields.next())
+    else {
+        return false;
+    };
+    let (year, other) = if first.len() == 4 { (first, third) } else { (third, first) };
+    match (year, second.parse::<u8>(), other.parse::<u8>()) {
+        ("0001" | "1753" | "1900" | "1904" | "1970", Ok(0..=1), Ok(0..=1)) => true,
+        ("1899" | "1969", Ok(a), Ok(b)) => a.min(b) == 12 && a.max(b) >= 30,
+        _ => false,
+    }
+}
+
 /// What a cell says, regardless of its heading.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Statement {
@@ -368,6 +384,7 @@ impl Statement {
             Self::Negative
         } else if terms.has(&[Pending])
             || is_error
+            || is_null_date(cell)
             || cell.ends_with('?')
             || terms.words().eq(["n"])
         {

@@ -39,6 +39,8 @@ pub(super) enum Term {
     /// Marks consent that is yet to be given, as in "Consent requested".
     Outstanding,
     Basis,
+    /// Says how consent was given, as in "web form".
+    Source,
     /// A property of a customer that is unrelated to consent, such as "VIP".
     Fact,
     /// An object of business, which can be refused or cancelled without affecting calls.
@@ -58,7 +60,7 @@ const NEUTRAL_PHRASES: [&str; 5] =
     ["_one_stop_", "_bus_stop_", "_non_profit_", "_no_expiry_", "_no_expiration_"];
 
 /// The patterns of each term. `_` is a word boundary.
-const PATTERNS: [(Term, &str); 28] = [
+const PATTERNS: [(Term, &str); 29] = [
     (Term::Yes, "_yes_ _true_ _так_ _да_ _істина_ _истина_ _є_ _есть_ _checked_ _ticked_"),
     (
         Term::No,
@@ -127,7 +129,7 @@ const PATTERNS: [(Term, &str); 28] = [
     (
         Term::Pending,
         "_pending_ _unknown_ _unconfirmed_ _unverified_ _unclear_ _unsure_ _maybe_ _awaiting_ \
-         _missing_ _tbd_ _tbc_ _n_a_ _null_ _nil_ _nan_ _undefined_ _only_ _невідом _очіку _лише_ \
+         _missing_ _absent_ _unsigned_ _tbd_ _tbc_ _n_a_ _null_ _nil_ _nan_ _undefined_ _only_ _невідом _очіку _лише_ \
          _тільки_ _неизвест _ожида _только_ _н_д_",
     ),
     (
@@ -226,6 +228,12 @@ const PATTERNS: [(Term, &str); 28] = [
          _видаліть_ _удалить_номер _удалите_",
     ),
     (Term::Basis, "_legal_basis_ _lawful_basis_"),
+    (
+        Term::Source,
+        "_form _web _site_ _online_ _app_ _contract _ivr_ _verbal _oral _written_ _paper_ signup \
+         _sign_up_ _checkout_ _registration_ _survey_ _store_ _shop_ _форм _сайт _анкет _догов _усн \
+         _устн _письм _заяв _реєстраці _регистраци",
+    ),
 ];
 
 /// The automaton of all patterns, and the term of each pattern.

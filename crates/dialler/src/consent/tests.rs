@@ -19,7 +19,14 @@ fn effect_depends_on_heading_and_value() {
             Effect::Call,
         ),
         (evidence, "-|?|n/a|pending|x|#REF!|0000-00-00", Effect::Undecided),
-        (consent, "Yes|TRUE|1|так|2026-11-02|opted in", Effect::Call),
+        (evidence, "unsigned|absent", Effect::Undecided),
+        (consent, "Yes|TRUE|1|так|2026-11-02|01.01.2026|opted in", Effect::Call),
+        (
+            consent,
+            "1899-12-30|1900-01-00|1/0/1900|30.12.1899|0001-01-01T00:00:00|1970-01-01 03:00|\
+             12/31/1969|1753-01-01",
+            Effect::Undecided,
+        ),
         (consent, "|level B|2", Effect::Undecided),
         (opt_out, "TRUE|1|x|2026-11-02|Do Not Allow", Effect::Exclude),
         (opt_out, "|false|0|Allow", Effect::Call),

@@ -215,12 +215,13 @@ pub(super) fn create(
     // The state machine does not read assets, so a preview needs only the numbers of rows.
     let asset = Asset { id: AssetId([0; 32]), bytes: 1 };
     let outline = parts.iter().map(|part| CallListPart { asset, rows: part.rows.len() as u32 });
-    let failed_precondition = list
-        .file
-        .failure
-        .clone()
-        .or_else(|| parts.is_empty().then(|| unusable(&args.list, &FileError::Empty)))
-        .or_else(|| predict_rejection(connection, &command(outline.collect())));
+    let no_rows = parts.is_empty().then(|| unusable(&args.list, &FileError::Empty));
+    // A file that has only refusals creates no campaign, but still stops stored rows.
+    let stops_rows = !list.file.refused.is_empty() && !args.consent.dry_run;
+    let failed_precondition = list.file.failure.clone().or_else(|| match &no_rows {
+        Some(failure) => (!stops_rows).then(|| failure.clone()),
+        None => predict_rejection(connection, &command(outline.collect())),
+    });
     let plan = CreatePlan {
         campaign: campaign.to_string(),
         paused,
@@ -239,6 +240,10 @@ pub(super) fn create(
     };
     flow.execute(proposal, |report, reason, _| {
         report.plan.list.stop_refused_rows(connection)?;
+        if no_rows.is_some() {
+            report.outcome = Outcome::skipped();
+            return Ok(no_rows);
+        }
         let list =
             parts.into_iter().map(|part| upload(connection, part)).collect::<Result<_, _>>()?;
         let sent = SentCommand::command(connection, &command(list), reason.as_ref())?;
