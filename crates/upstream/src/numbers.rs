@@ -5,7 +5,7 @@ mod centre;
 use std::borrow::Cow;
 use std::collections::BTreeMap;
 
-use acd::command::CallPurpose;
+use acd::command::{CallPurpose, NumberKind};
 use acd::config::{self, NumberSource};
 use acd::customer_id::{is_withheld, without_fillers};
 use i18n::numbers::{check_plan, classify, dialled_to_e164, is_country_code};
@@ -191,6 +191,14 @@ impl NumberPlan {
                 .is_some_and(|number| number.check(CallPurpose::Requested, &allowed).is_ok())
     }
 
+    /// Returns whether `number` is premium-rate, and no allowed prefix covers it.
+    pub fn is_barred_premium(&self, number: &str) -> bool {
+        classify(self.current().as_ref(), number).is_some_and(|it| {
+            it.kind == NumberKind::Premium
+                && !self.centre.allowed_prefixes().covers(it.number.as_str())
+        })
+    }
+
     /// Normalises the number of a callback that an agent has scheduled. `other_site` is the agent's
     /// site, or `None` for this site.
     ///
@@ -363,6 +371,17 @@ mod tests {
         }
         for bad in ["067123456", "+3806712345690", "1234567", "+380900212345", "112", "anonymous"] {
             assert!(!plan.may_call_back(bad), "{bad}");
+        }
+    }
+
+    #[test]
+    fn premium_numbers_are_barred_unless_their_prefix_is_allowed() {
+        let plan = connector_in_ukraine(&["+3809003"]);
+        for barred in ["0900212345", "00380900212345", "+19002345678"] {
+            assert!(plan.is_barred_premium(barred), "{barred}");
+        }
+        for other in ["0900312345", "0671234567", "201", "112", "8812345", "*97"] {
+            assert!(!plan.is_barred_premium(other), "{other}");
         }
     }
 

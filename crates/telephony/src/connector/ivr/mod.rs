@@ -439,7 +439,9 @@ impl Connector {
     fn leave_flow(&mut self, channel: &str, exit: &Exit, language: Option<&str>) {
         let (outcome, target) = match exit {
             Exit::Queue { queue, .. } => ("queue", Some(("QC_QUEUE", queue.as_str()))),
-            Exit::Transfer(number) => ("transfer", Some(("QC_TRANSFER", number.as_str()))),
+            Exit::Transfer(number) => {
+                ("transfer", Some(("QC_TRANSFER", self.screen_flow_transfer(number.as_str()))))
+            }
             Exit::HangUp => ("over", None),
         };
         let language = language.map(|language| ("CHANNEL(language)", language));
@@ -449,6 +451,16 @@ impl Connector {
             self.request(Request::set_variable(channel, variable, value));
         }
         self.request(Request::return_to_dialplan(channel));
+    }
+
+    /// Returns the value of `QC_TRANSFER` for a flow's transfer to `number`. For a premium-rate
+    /// number it is empty, so that the dial plan queues the caller as for an unknown number.
+    fn screen_flow_transfer<'a>(&self, number: &'a str) -> &'a str {
+        if !self.context.config.numbers.is_barred_premium(number) {
+            return number;
+        }
+        tracing::warn!(number, "flow transfer rejected: the number is premium-rate");
+        ""
     }
 
     /// Sends `request` in order with the other requests for `channel`, and returns its number.

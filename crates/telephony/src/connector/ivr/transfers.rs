@@ -179,7 +179,10 @@ impl Connector {
     pub(in crate::connector) fn follow_exit(&mut self, channel: &str, exit: &Exit) {
         let (variable, value, context, extension) = match exit {
             Exit::Queue { queue, .. } => ("ARG1", queue.as_str(), "quorumcall-queue", "s"),
-            Exit::Transfer(number) => ("QC_TRANSFER", number.as_str(), OUTCOME_CONTEXT, "transfer"),
+            Exit::Transfer(number) => {
+                let number = self.screen_flow_transfer(number.as_str());
+                ("QC_TRANSFER", number, OUTCOME_CONTEXT, "transfer")
+            }
             Exit::HangUp => ("QC_OUTCOME", "over", OUTCOME_CONTEXT, "over"),
         };
         self.request(Request::end_after(channel, crate::call::UNATTENDED_TALK_MAX));
