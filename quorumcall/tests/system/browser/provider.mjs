@@ -10,6 +10,7 @@ const {default: Provider} = await import(library)
 
 let isDisabled = false
 let namesAgain = true
+let isUserInfoDown = false
 /** The users, by subject. */
 const people = {
   f3a1: {preferred_username: 'Marta@example.com', groups: ['canteen', 'leads']},
@@ -59,6 +60,7 @@ provider.use(async (context, next) => {
 const answer = provider.callback()
 const files = {cert: readFileSync(certificate), key: readFileSync(key)}
 const server = createServer(files, (request, response) => {
+  if (isUserInfoDown && request.url === '/me') return response.writeHead(503).end()
   if (!request.url.startsWith('/interaction/')) return answer(request, response)
   return provider.interactionFinished(request, response, {login: {accountId: person}})
 })
@@ -66,6 +68,10 @@ const deeds = {
   disable: () => (isDisabled = true),
   enable: () => (isDisabled = false),
   'renew without ID tokens': () => (namesAgain = false),
+  'fail UserInfo': () => (isUserInfoDown = true),
+  'restore UserInfo': () => (isUserInfoDown = false),
+  'omit groups': () => delete people.f3a1.groups,
+  'restore groups': () => (people.f3a1.groups = ['leads']),
   'seat sofia': () => (person = 'f3a2'),
   'seat keeper': () => (person = 'f3a3'),
   'seat namesake': () => (person = 'f3a4'),

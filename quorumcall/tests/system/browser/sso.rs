@@ -140,9 +140,28 @@ fn sso_grants_group_roles_until_provider_revokes_access() {
     page.find("heading", "Queues");
     page.wait_for_script(RENEWED);
 
+    // One failed request signs nobody out.
+    provider.send_command("fail UserInfo");
+    force_renewal(&page);
+    page.wait_for_script(RENEWED);
+    provider.send_command("restore UserInfo");
+    page.find("heading", "Queues");
+
     provider.send_command("renew without ID tokens");
     force_renewal(&page);
     page.wait_for_script(RENEWED);
+    page.find("heading", "Queues");
+
+    provider.send_command("omit groups");
+    force_renewal(&page);
+    page.find("button", "Sign in with Example ID");
+    provider.send_command("restore groups");
+
+    provider.send_command("fail UserInfo");
+    page.click("button", "Sign in with Example ID");
+    page.wait_for_all(&["Single sign-on is unavailable"]);
+    provider.send_command("restore UserInfo");
+    page.click("button", "Sign in with Example ID");
     page.find("heading", "Queues");
 
     provider.send_command("disable");

@@ -199,6 +199,13 @@ impl<RT: AsyncRuntime> RelyingParty<RT> {
             Some(proof) => self.bind_by_proof(&user, proof, &origin).await?,
             None => self.find_account(provider, &user, None, &origin).await?,
         };
+        if let Some(error) = user.user_info_error.clone()
+            && user.claims.grant(provider).is_none()
+            && self.has_group_roles(&principal, queried_at)
+        {
+            // The missing groups would replace the roles of the user's other sessions.
+            return Err(TokenError::Inconclusive(error).into());
+        }
         self.record_assertion(&principal, roles, limits, queried_at).await?;
         let signed_in = Some(self.recorder.sign_in(principal, &origin, true).await?);
         Ok(Said::Admitted(Admitted { signed_in, refresh_token }))
@@ -293,9 +300,17 @@ impl<RT: AsyncRuntime> RelyingParty<RT> {
         Ok(match user.claims.grant(provider) {
             Some(grant) => Some(grant),
             None if had_roles && user.user_info_error.is_some() => None,
-            // Some providers send groups only in ID tokens.
-            None if had_roles && tokens.id_token.is_none() => before.cloned(),
-            None => Some((Roles::NONE, Vec::new())),
+            None => {
+                // Providers omit the claim once a user has left the last group.
+                if had_roles && tokens.id_token.is_none() {
+                    tracing::warn!(
+                        principal = %session.principal,
+                        "group roles withdrawn: the refresh returned no ID token, and UserInfo \
+                         has no groups; the provider must send the groups in either"
+                    );
+                }
+                Some((Roles::NONE, Vec::new()))
+            }
         })
     }
 
@@ -314,6 +329,11 @@ impl<RT: AsyncRuntime> RelyingParty<RT> {
         ];
         query.extend(id_token.as_deref().map(|token| ("id_token_hint", token)));
         Ok(Said::GoTo(with_query(end, &query)))
+    }
+
+    fn has_group_roles(&self, principal: &PrincipalId, now: LogTime) -> bool {
+        let view = self.recorder.node.state().view();
+        view.centre().assertion(principal, now).is_some_and(|it| !it.roles.is_empty())
     }
 
     fn now(&self) -> LogTime {
