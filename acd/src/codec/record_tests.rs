@@ -10,6 +10,7 @@ use super::version::VersionReaders;
 use super::*;
 use crate::channel::Channel;
 use crate::config::ServiceTarget;
+use crate::features::scripts::{ScriptId, ScriptProgress};
 use crate::metrics::OutgoingCounters;
 use crate::record::{Amended, Amendment, AuditRecord, Outcome, Record};
 use crate::report::{AgentTime, IntervalStats, StatsKey, Subject, Sums};
@@ -69,6 +70,13 @@ fn amendments_round_trip() {
         Amended::Notes(samples::notes()),
         Amended::WrappedUp(samples::agent()),
         Amended::ServedOnIsland,
+        Amended::Script(Box::new(ScriptProgress {
+            script: ScriptId::new("offer").unwrap(),
+            revision: crate::ids::Revision(2),
+            answers: Default::default(),
+            step: None,
+            ending: Some(samples::label()),
+        })),
     ];
     let chunks = samples::history_chunks().into_iter().map(Box::new);
     for what in amended.into_iter().chain(chunks.map(Amended::Passage)) {

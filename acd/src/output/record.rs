@@ -500,6 +500,8 @@ pub enum Amended {
     ServedOnIsland,
     /// The answer to the Net Promoter Score (NPS) question, 0–10.
     Nps(u8),
+    /// Script answers given after the contact closed, which replace those in its record.
+    Script(Box<ScriptProgress>),
 }
 
 /// State of a logged-in agent.

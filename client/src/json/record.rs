@@ -149,7 +149,7 @@ pub struct Amendment {
 
 impl Amendment {
     /// Converts a stored amendment to its JSON form. Returns `None` for an amendment from a newer
-    /// release, or for a chunk of the contact's history, which the record already includes.
+    /// release, or for history and script answers, which the record already includes.
     pub fn of(stored: &stored::Amendment) -> Option<Self> {
         use stored::amendment::What;
         let nothing = Self::default();
@@ -164,7 +164,9 @@ impl Amendment {
             What::PassedOut(number) => Self { passed_out: Some(number), ..nothing },
             What::Recording(reference) => Self { recording: Some(reference), ..nothing },
             What::Notes(notes) => Self { notes: Some(notes), ..nothing },
-            What::Passage(_) | What::WrappedUp(_) | What::ServedOnIsland(_) => return None,
+            What::Passage(_) | What::WrappedUp(_) | What::ServedOnIsland(_) | What::Script(_) => {
+                return None;
+            }
         })
     }
 }

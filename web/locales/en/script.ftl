@@ -12,3 +12,5 @@ script-invalid-number = Enter a number, such as 1200 or 12.5.
 script-invalid-date = Enter a complete date.
 script-invalid-phone = Enter a phone number of 3 to 15 digits.
 script-too-long = The answers are too long in total. Shorten this or an earlier one.
+script-late = Wrap-up has ended: { $customer }
+script-late-detail = Finish the script within { $minutes } min to add the answers to the record.

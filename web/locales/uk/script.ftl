@@ -12,3 +12,5 @@ script-invalid-number = Введіть число, наприклад 1200 аб�
 script-invalid-date = Введіть повну дату.
 script-invalid-phone = Введіть номер телефону: від 3 до 15 цифр.
 script-too-long = Відповіді разом задовгі. Скоротіть цю або одну з попередніх.
+script-late = Постобробку завершено: { $customer }
+script-late-detail = Завершіть скрипт протягом { $minutes } хв, щоб додати відповіді до запису.

@@ -175,8 +175,8 @@ impl Centre {
     /// Handles an agent's command for a contact that has already closed.
     ///
     /// A retry of a command that closed the contact, or led to its closing, gets the original
-    /// reply. A disposition or notes from the contact's last agent are still recorded, from any of
-    /// that agent's sessions.
+    /// reply. A disposition, notes or script answers from the contact's last agent are still
+    /// recorded, from any of that agent's sessions.
     ///
     /// A closed contact's failed offers are not remembered, so a repeated `Decline` (or
     /// `BridgeFailed`, see [`Self::closed_or_unknown`]) is rejected as `stale-token` with state
@@ -206,6 +206,11 @@ impl Centre {
             {
                 self.record_input_after_close(command)?;
                 Ok(Reply::Done)
+            }
+            WorkCommand::AnswerScript { script, revision, answers, .. }
+                if self.supports_level(level::CAMPAIGN_SAFEGUARDS) =>
+            {
+                self.answer_script_after_close(contact, script, *revision, answers.clone())
             }
             WorkCommand::End { .. }
             | WorkCommand::Complete { .. }

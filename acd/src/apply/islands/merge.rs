@@ -279,7 +279,7 @@ impl Centre {
         let id = &amendment.contact;
         let is_erased = self.erasures.has_contact(id);
         match &amendment.what {
-            Amended::Notes(_) if is_erased => return,
+            Amended::Notes(_) | Amended::Script(_) if is_erased => return,
             Amended::Recording(reference) if is_erased => {
                 let erasures = Arc::make_mut(&mut self.erasures);
                 for customer in erasures.customers_of(id) {

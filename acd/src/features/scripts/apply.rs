@@ -7,11 +7,13 @@ use alloc::vec::Vec;
 
 use super::{Script, ScriptId, ScriptProgress, ScriptRevision, ScriptText, limits};
 use crate::apply::configuration::objects::check_revision;
+use crate::apply::contacts::closing::disposition_event;
 use crate::apply::{Outcome, unknown_object};
 use crate::config::limit;
 use crate::contact::Contact;
-use crate::event::{ContactEvent, ObjectKind};
-use crate::ids::Revision;
+use crate::event::{ContactEvent, Event, ObjectKind};
+use crate::ids::{ContactId, Revision};
+use crate::record::{Amended, Amendment};
 use crate::rejection::Rejection;
 use crate::reply::Reply;
 use crate::state::centre::Centre;
@@ -98,6 +100,29 @@ impl Centre {
         if let Some(disposition) = ending {
             self.emit_contact_event(slot, ContactEvent::SubjectSet { disposition });
         }
+        Ok(Reply::Done)
+    }
+
+    /// Amends a closed contact's record with its last agent's answers. An ending sets the
+    /// disposition.
+    pub(crate) fn answer_script_after_close(
+        &mut self,
+        contact: &ContactId,
+        script: &ScriptId,
+        revision: Revision,
+        answers: Vec<ScriptText>,
+    ) -> Outcome {
+        let entry = self.features.scripts.revisions.get(&(script.clone(), revision));
+        let entry = entry.ok_or_else(|| unknown_object("script", script.as_str()))?;
+        let progress = entry.follow(answers)?;
+        if self.erasures.has_contact(contact) {
+            return Ok(Reply::Done);
+        }
+        let resolved = self.resolution(progress.ending.as_ref(), None);
+        let ending = disposition_event(progress.ending.clone(), resolved);
+        self.events.extend(ending.map(|what| Event::Contact { contact: contact.clone(), what }));
+        let what = Amended::Script(Box::new(progress));
+        self.history_chunks.push(Amendment { contact: contact.clone(), what });
         Ok(Reply::Done)
     }
 }

@@ -4,6 +4,8 @@ use acd::command::{ClusterCommand, ConfigCommand, Put, WorkCommand};
 use acd::features::ivr::StepId;
 use acd::features::scripts::*;
 use acd::ids::{ChoiceId, Revision};
+use acd::level::{CAMPAIGN_SAFEGUARDS, LATEST};
+use acd::record::{Amended, Record};
 
 use crate::scene::*;
 use crate::state_machine::snapshots::restored;
@@ -63,7 +65,11 @@ pub fn values(progress: Option<&ScriptProgress>) -> Vec<&str> {
 
 /// Creates a centre in which `anna` is connected to the call `c1`.
 fn scene(field: ScriptField) -> Scene {
-    let mut s = Scene::new();
+    scene_at(LATEST, field)
+}
+
+fn scene_at(level: u32, field: ScriptField) -> Scene {
+    let mut s = Scene::at_level(level);
     s.put_queue(queue_config("billing"));
     s.apply_ok("olena", Put::new(script(field)));
     s.add_ready_agent("anna", "kyiv", &[("billing", 1)]);
@@ -100,6 +106,43 @@ fn going_back_drops_the_branch_and_its_disposition() {
     let record = s.record("c1");
     assert_eq!((values(record.script.as_deref()), &record.disposition), (vec!["yes"], &None));
     assert_eq!(record.script.as_ref().unwrap().step, StepId::new("detail").ok());
+}
+
+fn amendments(s: &Scene) -> Vec<&Amended> {
+    let amendments = s.records.iter().filter_map(|record| match record {
+        Record::Amendment(amendment) => Some(&amendment.what),
+        _ => None,
+    });
+    amendments.collect()
+}
+
+#[test]
+fn answers_after_wrap_up_amend_the_record() {
+    for level in [CAMPAIGN_SAFEGUARDS - 1, CAMPAIGN_SAFEGUARDS] {
+        let mut s = scene_at(level, ScriptField::Number);
+        s.put_agent(roster_entry("boris", "kyiv", &[]));
+        let [invalid, valid] = ["many", "12"].map(|value| answer(&s, "c1", &["yes", value]));
+        s.hang_up("c1", "kyiv");
+        s.advance(seconds(60));
+        assert_eq!(s.record("c1").script, None);
+        if level < CAMPAIGN_SAFEGUARDS {
+            assert_eq!(s.refused("anna", valid).code(), "stale-token");
+            continue;
+        }
+        assert_eq!(s.refused("anna", invalid).code(), "malformed");
+        assert_eq!(s.refused("boris", valid.clone()).code(), "not-yours");
+        s.apply_ok("anna", valid.clone());
+        let [Amended::Disposition { disposition, .. }, Amended::Script(late)] = amendments(&s)[..]
+        else {
+            panic!("{:?}", s.records)
+        };
+        assert_eq!((values(Some(&**late)), disposition), (vec!["yes", "12"], &label("sold")));
+
+        let (customers, recordings, contacts) = (vec![1], vec![], vec![contact("c1")]);
+        s.apply_ok("olena", ClusterCommand::Erase { key: 7, customers, recordings, contacts });
+        s.apply_ok("anna", valid);
+        assert_eq!(amendments(&s).len(), 2, "nothing is recorded about an erased customer");
+    }
 }
 
 #[test]

@@ -67,6 +67,36 @@ fn add_step(centre: &WebFixture) {
     page.find("heading", "Script settings");
 }
 
+/// Ends the wrap-up of the selected contact as its timer would: without the workspace's knowledge.
+const END_WRAP_UP: &str = "(async () => {
+    const {name} = performance.getEntriesByType('resource').find(it => it.name.endsWith('/seat.js'))
+    const [token, contact] = sessionStorage.getItem('quorumcall.selection').split(' ')
+    await (await import(name)).act({do: 'complete', contact, token: Number(token)})
+})()";
+
+/// Finishes a script after its contact has closed.
+fn answer_after_wrap_up(centre: &WebFixture, agent: &Page<'_>) {
+    centre.enqueue_email(
+        "overdue",
+        "billing",
+        &json!({ "name": "Eva", "from": "eva@example.com" }),
+    );
+    answer(agent);
+    agent.click("button", "Yes");
+    wait_until_saved(agent, "How much can you pay?");
+    agent.press_shortcut("Alt+E");
+    agent.find("heading", "Wrap-up");
+    agent.evaluate(END_WRAP_UP);
+    agent.wait_for_all(&["Wrap-up has ended"]);
+    agent.fill("textbox", "How much can you pay?", "35");
+    agent.press("Enter");
+    wait_until_saved(agent, "On which day will you pay 35?");
+    assert_accessible(agent);
+    agent.screenshot("script-after-wrap-up");
+    centre.wait_for_resource("contacts/overdue", |it| it["script"]["answers"]["amount"] == "35");
+    agent.evaluate("document.querySelector('.script-card .banner button').click()");
+}
+
 #[test]
 fn answers_survive_reload_transfer_and_site_loss() {
     let _turn = ClusterPermit::acquire_loaded();
@@ -84,6 +114,7 @@ fn answers_survive_reload_transfer_and_site_loss() {
     centre.world.must_run(&add_webhook.split(' ').collect::<Vec<_>>());
 
     let anna = centre.start_agent("anna", &lviv);
+    answer_after_wrap_up(&centre, &anna);
     let customer = json!({ "name": "<b>Max</b>", "from": CUSTOMER, "balance": "120,50" });
     centre.enqueue_email("debt", "billing", &customer);
     answer(&anna);
@@ -153,4 +184,5 @@ fn answers_survive_reload_transfer_and_site_loss() {
     centre.world.must_run(&["customer", "erase", CUSTOMER, "--yes", "--reason", "test"]);
     let csv = export();
     assert!(!csv.contains("120.50"), "{csv}");
+    assert!(csv.contains("late,when,35,"), "{csv}");
 }

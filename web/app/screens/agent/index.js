@@ -58,7 +58,7 @@ export function mount({root, toolbar: topBar, signal, user}) {
   const [notices, panels, idle] = [new Notices(workspace), new Panels(workspace), new IdleView(workspace)]
   const details = h('div', {class: 'pane pane--details', tabindex: 0})
   const customer = h('section', {class: 'pane pane--customer', 'aria-label': t('agent-customer')}, details, panels.dock)
-  const centre = h('div', {class: 'page'}, notices.element, panels.element, idle.element)
+  const centre = h('div', {class: 'page'}, notices.element, panels.element, panels.lateScripts, idle.element)
   root.append(toolbar.heading, h('div', {class: 'workspace'}, sidebar.element, centre, customer))
 
   workspace.views.add(connectionReporter(workspace)).add(() => {

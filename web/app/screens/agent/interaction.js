@@ -23,6 +23,8 @@ export class Interaction {
   hasScreenPopFailed = false
   /** Whether the agent still has the contact. */
   isActive = true
+  /** Whether the agent has completed the contact, as opposed to the wrap-up timer. */
+  isCompleted = false
   /** Whether the agent has pressed Answer. From then on, typed text goes into the notes. */
   isAnswering = false
   isKeypadOpen = false
@@ -168,7 +170,13 @@ export class Interaction {
   async complete() {
     // An ending that is being saved changes the disposition.
     await Promise.race([this.scriptCard?.saving, delay(NOTES_WAIT_MS)])
-    return this.sendAfterNotes('complete', this.#outcome())
+    this.isCompleted = true
+    try {
+      await this.sendAfterNotes('complete', this.#outcome())
+    } catch (error) {
+      this.isCompleted = false
+      throw error
+    }
   }
 
   /** @param {boolean} on */

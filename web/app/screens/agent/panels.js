@@ -106,6 +106,8 @@ class Panel {
 export class Panels {
   dock = h('div', {class: 'dock'})
   element = h('div', {class: 'panels'})
+  /** The unfinished scripts of contacts whose wrap-up has run out. */
+  lateScripts = h('div', {class: 'notices'})
   /** @type {Map<import('./interaction.js').Interaction, Panel>} */
   #panels = new Map()
   #layout = ''
@@ -124,6 +126,7 @@ export class Panels {
     for (const [interaction, panel] of this.#panels) {
       if (interaction.isActive) continue
       panel.voicemail?.close()
+      interaction.scriptCard?.onContactEnded(this.lateScripts)
       panel.element.remove()
       panel.docked.remove()
       this.#panels.delete(interaction)

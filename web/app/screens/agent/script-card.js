@@ -3,11 +3,14 @@ import {remember} from '../../../kept.js'
 import {isOpen} from '../../../link.js'
 import {follow} from '../../components/script/path.js'
 import {ScriptRunner} from '../../components/script/runner.js'
+import {banner, button} from '../../components/widgets.js'
 import {loadStyles} from '../../core/assets.js'
 import {h, setText} from '../../core/dom.js'
+import {isolate} from '../../core/format.js'
 import {loadMessages, nameOf, t} from '../../core/i18n.js'
 import {codeOf, reportFailure} from './errors.js'
 import {delay} from './interaction.js'
+import {customerName} from './model.js'
 
 /**
  * @typedef {import('../../components/script/path.js').Answers} Answers
@@ -16,6 +19,8 @@ import {delay} from './interaction.js'
  */
 
 const RETRY_MS = 1_000
+/** How long the cluster accepts answers after their contact has closed. */
+const LATE_MINUTES = 5
 /** The rejections of an action that did not reach a session in time. */
 const TRANSIENT = ['too-late', 'no-session']
 /** The rejections of a script that was changed or deleted before its first answer. */
@@ -30,6 +35,8 @@ export class ScriptCard {
   #unsent
   /** Settles when no answers are unsent. @type {Promise<void> | undefined} */
   saving
+  /** Whether the cluster no longer accepts answers. */
+  #isExpired = false
 
   /** @param {import('./workspace.js').Workspace} workspace @param {import('./interaction.js').Interaction} interaction */
   constructor(workspace, interaction) {
@@ -60,6 +67,35 @@ export class ScriptCard {
     this.runner.render({script: script.entry, answers, attributes: contact.attributes})
   }
 
+  /**
+   * Handles the end of the contact. If its wrap-up ran out in the middle of the script, the card moves to `container`,
+   * where the agent can finish it.
+   * @param {Element} container
+   */
+  onContactEnded(container) {
+    const {interaction, element} = this
+    const script = this.#script
+    delay(LATE_MINUTES * 60_000).then(() => {
+      this.#isExpired = true
+      element.remove()
+    })
+    if (!script || interaction.isCompleted || interaction.contact.state !== 'wrap-up') return
+    const answers = this.#unsent ?? script.answers
+    const focused = /** @type {HTMLElement | null} */ (element.querySelector(':focus'))
+    const isStarted = focused || Object.keys(answers).length > 0
+    if (!isStarted || !follow(script.entry, answers).step) return
+    element.prepend(
+      banner({
+        tone: 'warn',
+        title: t('script-late', {customer: isolate(customerName(interaction.contact))}),
+        detail: t('script-late-detail', {minutes: LATE_MINUTES}),
+        actions: button(t('action-dismiss'), {small: true, onclick: () => element.remove()}),
+      }),
+    )
+    container.prepend(element)
+    focused?.focus()
+  }
+
   /** @param {Answers} answers */
   #submit(answers) {
     const isIdle = !this.#unsent
@@ -77,7 +113,7 @@ export class ScriptCard {
 
   /** Sends one request at a time, so that an older path cannot overtake a newer one. */
   async #save() {
-    while (this.#unsent && this.#script && this.interaction.isActive) {
+    while (this.#unsent && this.#script) {
       const [script, answers] = [this.#script, this.#unsent]
       try {
         await this.#send(script, answers)
@@ -89,6 +125,8 @@ export class ScriptCard {
       }
     }
     this.#setUnsent(undefined)
+    // The workspace no longer renders the card of a closed contact.
+    this.render()
   }
 
   /** Stores `answers`, and mirrors the cluster's change of the disposition. @param {ContactScript} script @param {Answers} answers */
@@ -99,12 +137,13 @@ export class ScriptCard {
     await interaction.send('answer-script', {script: entry.id, revision, answers: answered.map(({value}) => value)})
     const previous = follow(entry, script.answers).ending
     script.answers = answers
-    if (ending !== previous && (ending || interaction.saved.disposition === previous))
+    if (interaction.isActive && ending !== previous && (ending || interaction.saved.disposition === previous))
       remember(interaction.contact, {disposition: ending})
   }
 
   /** Resolves to whether another attempt can succeed. @param {unknown} error @param {ContactScript} sent */
   async #prepareRetry(error, sent) {
+    if (this.#isExpired) return false
     if (isOpen(error) || TRANSIENT.includes(codeOf(error))) return delay(RETRY_MS).then(() => true)
     if (!OUTDATED.includes(codeOf(error))) return false
     await this.interaction.loadScreenPop()

@@ -300,6 +300,11 @@ impl ContactRecords {
                         append_island_service(record, logged.timestamp);
                     }
                 }
+                Amended::Script(progress) => {
+                    if let Some(record) = self.records.front_mut() {
+                        record.script = Some(progress.clone());
+                    }
+                }
                 Amended::WrappedUp(agent) => {
                     if let Some(record) = self.records.front_mut() {
                         append_late_wrap_up(record, agent, logged.timestamp);

@@ -314,6 +314,7 @@ fn full_record_to_wire(
         match &amendment.what {
             Amended::WrappedUp(agent) => append_late_wrap_up(&mut record, agent, logged.timestamp),
             Amended::ServedOnIsland => append_island_service(&mut record, logged.timestamp),
+            Amended::Script(progress) => record.script = Some(progress.clone()),
             _ => encoded.push(amendment_to_stored(amendment)),
         }
     }
