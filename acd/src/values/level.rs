@@ -299,7 +299,8 @@ pub const OUTBOUND_LIMITS: u32 = 6;
 /// rejects impossible and premium numbers, and applies the do-not-call list.
 pub const OUTBOUND_GATE: u32 = 7;
 /// The feature level from which campaigns have a default frequency limit and opt-out key, a pause
-/// withdraws previews, and a customer who called back is not dialled again.
+/// withdraws previews, a customer who called back is not dialled again, and script answers are
+/// accepted after their contact has closed.
 pub const CAMPAIGN_SAFEGUARDS: u32 = 7;
 /// The feature level from which an account is bound to the issuer and subject of its SSO identity,
 /// and only the newest invitation is valid.
@@ -307,6 +308,6 @@ pub const ACCOUNT_BINDING: u32 = 7;
 /// The feature level from which a phone logs in only an active agent, and needs a PIN unless it is
 /// the agent's own.
 pub const PHONE_ACCESS: u32 = 7;
-/// The feature level from which a recording's pause survives transfers, and keypad digits are not
-/// stored in readable form.
+/// The feature level from which a recording's pause survives transfers, keypad digits are not
+/// stored in readable form, and a draft's files belong to its conversation.
 pub const CALL_PRIVACY: u32 = 7;

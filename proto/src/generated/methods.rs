@@ -93,6 +93,7 @@
     "quorumcall.api.v1.Messages/Submit",
     "quorumcall.api.v1.Messages/UploadAttachment",
     "quorumcall.api.v1.Messages/UploadScreenshot",
+    "quorumcall.api.v1.PhonePins/CheckListener",
     "quorumcall.api.v1.PhonePins/CheckLogin",
     "quorumcall.api.v1.PhonePins/Clear",
     "quorumcall.api.v1.PhonePins/Get",

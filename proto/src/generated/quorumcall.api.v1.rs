@@ -7989,6 +7989,10 @@ pub mod desktop_request {
         /// Whether the agent works in phone-only mode, accepting offers by answering the phone.
         #[prost(bool, tag = "2")]
         pub alone: bool,
+        /// The value from `PhonePins.CheckLogin`. From feature level 7, a connector needs it to start phone-only mode at a phone
+        /// other than the agent's own. If it is missing, or the PIN has changed, the request is rejected and the session ends.
+        #[prost(uint64, optional, tag = "3")]
+        pub pin_set_at_ms: ::core::option::Option<u64>,
     }
     /// Required.
     #[derive(Clone, PartialEq, Eq, Hash, ::prost::Oneof)]
@@ -14297,7 +14301,6 @@ pub struct PhonePinStatus {
 }
 /// A request to set a PIN.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-#[prost(skip_debug)]
 pub struct SetPhonePinRequest {
     /// Required.
     #[prost(message, optional, tag = "1")]
@@ -14327,7 +14330,6 @@ pub struct ClearPhonePinRequest {
 }
 /// A phone's attempt to log in an agent.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-#[prost(skip_debug)]
 pub struct CheckPhoneLoginRequest {
     /// The agent's id.
     #[prost(string, tag = "1")]
@@ -14345,6 +14347,9 @@ pub struct CheckPhoneLoginResponse {
     /// Required.
     #[prost(enumeration = "check_phone_login_response::Verdict", tag = "1")]
     pub verdict: i32,
+    /// If a correct PIN allowed the login, the `set_at_ms` of that PIN. The connector passes it in `DesktopRequest.UsePhone`.
+    #[prost(uint64, optional, tag = "2")]
+    pub pin_set_at_ms: ::core::option::Option<u64>,
 }
 /// Nested message and enum types in `CheckPhoneLoginResponse`.
 pub mod check_phone_login_response {
@@ -14407,6 +14412,26 @@ pub mod check_phone_login_response {
             }
         }
     }
+}
+/// A user whose phone is connected for monitoring or playback.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct CheckListenerRequest {
+    /// The user who requested the call.
+    #[prost(string, tag = "1")]
+    pub principal: ::prost::alloc::string::String,
+    /// The contact's id.
+    #[prost(string, tag = "2")]
+    pub contact: ::prost::alloc::string::String,
+    /// Whether the user hears a recording instead of the live call.
+    #[prost(bool, tag = "3")]
+    pub is_playback: bool,
+}
+/// The decision on a listener.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct CheckListenerResponse {
+    /// If false, the connector hangs up the user's phone.
+    #[prost(bool, tag = "1")]
+    pub is_allowed: bool,
 }
 /// Generated client implementations.
 pub mod phone_pins_client {
@@ -14530,6 +14555,19 @@ pub mod phone_pins_client {
             let request = crate::rpc::encode_request(request.into_request());
             crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
+        /// Decides whether a user may continue to monitor a call or to hear a recording. A connector calls it periodically while the
+        /// user's phone is connected. Requires the gateway role.
+        pub async fn check_listener(
+            &mut self,
+            request: impl tonic::IntoRequest<super::CheckListenerRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::CheckListenerResponse>,
+            tonic::Status,
+        > {
+            let path = "/quorumcall.api.v1.PhonePins/CheckListener";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
+        }
     }
 }
 /// Generated server implementations.
@@ -14568,6 +14606,15 @@ pub mod phone_pins_server {
             request: tonic::Request<super::CheckPhoneLoginRequest>,
         ) -> std::result::Result<
             tonic::Response<super::CheckPhoneLoginResponse>,
+            tonic::Status,
+        >;
+        /// Decides whether a user may continue to monitor a call or to hear a recording. A connector calls it periodically while the
+        /// user's phone is connected. Requires the gateway role.
+        async fn check_listener(
+            &self,
+            request: tonic::Request<super::CheckListenerRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::CheckListenerResponse>,
             tonic::Status,
         >;
     }
@@ -14652,6 +14699,7 @@ pub mod phone_pins_server {
                 "/quorumcall.api.v1.PhonePins/Set" => crate::rpc::dispatch!(self, <T as PhonePins>::set, req),
                 "/quorumcall.api.v1.PhonePins/Clear" => crate::rpc::dispatch!(self, <T as PhonePins>::clear, req),
                 "/quorumcall.api.v1.PhonePins/CheckLogin" => crate::rpc::dispatch!(self, <T as PhonePins>::check_login, req),
+                "/quorumcall.api.v1.PhonePins/CheckListener" => crate::rpc::dispatch!(self, <T as PhonePins>::check_listener, req),
                 _ => {
                     Box::pin(async move {
                         let mut response = http::Response::new(
@@ -18166,7 +18214,7 @@ pub struct SubmitServiceHealthRequest {
 /// A request for the secret that signs CRM lookups.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct GetLookupSecretRequest {}
-/// The secret that signs CRM lookups. It is derived from the cluster's CA key.
+/// The secret that signs CRM lookups. The first read creates it.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct LookupSecret {
     /// `whsec_` followed by 32 bytes in base64, as in Standard Webhooks.
@@ -18289,7 +18337,8 @@ pub mod services_client {
             let request = crate::rpc::encode_request(request.into_request());
             crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
-        /// Returns the secret that signs CRM lookups. Requires the admin or gateway role, and does not accept API keys.
+        /// Returns the secret that signs CRM lookups. Requires the admin or gateway role, and does not accept API keys. An admin's
+        /// read is audited. Fails with FAILED_PRECONDITION below feature level 7.
         pub async fn get_lookup_secret(
             &mut self,
             request: impl tonic::IntoRequest<super::GetLookupSecretRequest>,
@@ -18336,7 +18385,8 @@ pub mod services_server {
             &self,
             request: tonic::Request<super::SubmitServiceHealthRequest>,
         ) -> std::result::Result<tonic::Response<super::Answer>, tonic::Status>;
-        /// Returns the secret that signs CRM lookups. Requires the admin or gateway role, and does not accept API keys.
+        /// Returns the secret that signs CRM lookups. Requires the admin or gateway role, and does not accept API keys. An admin's
+        /// read is audited. Fails with FAILED_PRECONDITION below feature level 7.
         async fn get_lookup_secret(
             &self,
             request: tonic::Request<super::GetLookupSecretRequest>,

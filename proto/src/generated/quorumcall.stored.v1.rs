@@ -250,6 +250,8 @@ pub enum AccessKind {
     Recording = 5,
     /// A transcript was opened or, without a contact, transcripts were searched.
     Transcript = 6,
+    /// The secret that signs CRM lookups was read. `key` then proposes `Centre.lookup_key`. Since feature level 7.
+    LookupSecret = 7,
 }
 impl AccessKind {
     /// String value of the enum field names used in the ProtoBuf definition.
@@ -265,6 +267,7 @@ impl AccessKind {
             Self::Export => "ACCESS_KIND_EXPORT",
             Self::Recording => "ACCESS_KIND_RECORDING",
             Self::Transcript => "ACCESS_KIND_TRANSCRIPT",
+            Self::LookupSecret => "ACCESS_KIND_LOOKUP_SECRET",
         }
     }
     /// Creates an enum from field names used in the ProtoBuf definition.
@@ -277,6 +280,7 @@ impl AccessKind {
             "ACCESS_KIND_EXPORT" => Some(Self::Export),
             "ACCESS_KIND_RECORDING" => Some(Self::Recording),
             "ACCESS_KIND_TRANSCRIPT" => Some(Self::Transcript),
+            "ACCESS_KIND_LOOKUP_SECRET" => Some(Self::LookupSecret),
             _ => None,
         }
     }
@@ -6225,6 +6229,9 @@ pub struct Centre {
     /// The island that this state belongs to. Absent in a cluster's state.
     #[prost(message, optional, tag = "22")]
     pub island: ::core::option::Option<OwnIsland>,
+    /// The key from which the secret of CRM lookups is derived: 16 bytes. Absent until first use. Since feature level 7.
+    #[prost(bytes = "bytes", optional, tag = "23")]
+    pub lookup_key: ::core::option::Option<::prost::bytes::Bytes>,
 }
 /// The island that a state belongs to.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -6632,6 +6639,9 @@ pub struct JoinToken {
     /// Since feature level 5.
     #[prost(bool, tag = "10")]
     pub reusable: bool,
+    /// The admin whose access the token ends with. Absent for a site token, and once the token is used. Since feature level 7.
+    #[prost(string, optional, tag = "11")]
+    pub issuer: ::core::option::Option<::prost::alloc::string::String>,
     /// How it ended. Absent: it is open until it expires.
     #[prost(oneof = "join_token::End", tags = "7, 8")]
     pub end: ::core::option::Option<join_token::End>,
@@ -8667,6 +8677,9 @@ pub mod campaign_command {
         /// The indexes of erased rows.
         #[prost(uint32, repeated, tag = "4")]
         pub erased: ::prost::alloc::vec::Vec<u32>,
+        /// The indexes of rows whose numbers the outbound gate rejects. Feature level 7.
+        #[prost(uint32, repeated, tag = "5")]
+        pub invalid: ::prost::alloc::vec::Vec<u32>,
     }
     /// Replaces the list by a copy without erased customers. Sent by the leader.
     #[derive(Clone, PartialEq, ::prost::Message)]
@@ -9426,7 +9439,7 @@ pub struct ConversationCommand {
     /// Required.
     #[prost(
         oneof = "conversation_command::Command",
-        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20, 21, 22, 23, 24"
+        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20, 21, 22, 23, 24, 25"
     )]
     pub command: ::core::option::Option<conversation_command::Command>,
 }
@@ -9716,6 +9729,17 @@ pub mod conversation_command {
         #[prost(string, tag = "1")]
         pub contact: ::prost::alloc::string::String,
     }
+    /// Keeps a file that an agent has uploaded for a reply until the conversation ends. Nodes derive this command from
+    /// `Messages.UploadAttachment`. Since feature level 7.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct KeepDraftFile {
+        /// The conversation's contact.
+        #[prost(string, tag = "1")]
+        pub contact: ::prost::alloc::string::String,
+        /// Required.
+        #[prost(message, optional, tag = "2")]
+        pub asset: ::core::option::Option<super::Asset>,
+    }
     /// Required.
     #[derive(Clone, PartialEq, ::prost::Oneof)]
     pub enum Command {
@@ -9767,6 +9791,8 @@ pub mod conversation_command {
         LinkCustomer(LinkCustomer),
         #[prost(message, tag = "24")]
         UnlinkCustomer(UnlinkCustomer),
+        #[prost(message, tag = "25")]
+        KeepDraftFile(KeepDraftFile),
     }
 }
 /// The parameters of a contact that continues a closed conversation.
@@ -10029,7 +10055,7 @@ pub struct Inbox {
     pub is_mailbox: bool,
 }
 /// The conversation of a live contact.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+#[derive(Clone, PartialEq, ::prost::Message)]
 pub struct Conversation {
     /// The contact.
     #[prost(string, tag = "1")]
@@ -10106,6 +10132,9 @@ pub struct Conversation {
     /// Whether replies can name their recipients.
     #[prost(bool, tag = "25")]
     pub has_envelope: bool,
+    /// The latest files that agents have uploaded for replies, oldest first. Since feature level 7.
+    #[prost(message, repeated, tag = "26")]
+    pub draft_files: ::prost::alloc::vec::Vec<Asset>,
 }
 /// A reference to a reply that awaits delivery.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -13192,7 +13221,7 @@ pub struct Amendment {
     #[prost(string, tag = "1")]
     pub contact: ::prost::alloc::string::String,
     /// Required.
-    #[prost(oneof = "amendment::What", tags = "2, 3, 4, 5, 6, 7, 8, 9, 10, 11")]
+    #[prost(oneof = "amendment::What", tags = "2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12")]
     pub what: ::core::option::Option<amendment::What>,
 }
 /// Nested message and enum types in `Amendment`.
@@ -13240,6 +13269,9 @@ pub mod amendment {
         /// The answer to the NPS question, 0-10. Since feature level 5.
         #[prost(uint32, tag = "11")]
         Nps(u32),
+        /// Script answers given after the contact closed. Responses merge this into `script`. Since feature level 7.
+        #[prost(message, tag = "12")]
+        Script(super::ScriptProgress),
     }
 }
 /// A history chunk that does not fit in the contact's record.

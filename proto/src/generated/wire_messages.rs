@@ -10,6 +10,8 @@ wire_messages! {
     crate::api::v1::ChannelSecret,
     crate::api::v1::CheckDoNotCallRequest,
     crate::api::v1::CheckDoNotCallResponse,
+    crate::api::v1::CheckListenerRequest,
+    crate::api::v1::CheckListenerResponse,
     crate::api::v1::CheckPhoneLoginRequest,
     crate::api::v1::CheckPhoneLoginResponse,
     crate::api::v1::CheckUploadRequest,
