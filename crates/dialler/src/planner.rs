@@ -119,11 +119,13 @@ impl Planner {
     }
 
     /// Returns the commands to submit, in order. `is_blocked` looks a number up in the do-not-call
-    /// list. Every few seconds, this takes time linear in the list's length.
+    /// list, and `is_invalid` applies the outbound gate's other rules. Every few seconds, this
+    /// takes time linear in the list's length.
     pub fn plan(
         &mut self,
         situation: &Situation,
         is_blocked: impl Fn(&str) -> bool,
+        is_invalid: impl Fn(&str) -> bool,
     ) -> Vec<CampaignCommand> {
         let Situation {
             ref campaign,
@@ -174,6 +176,7 @@ impl Planner {
         }
         let (today, budget) = (campaign.day(campaign_day), campaign.abandon_budget(campaign_day));
         let (mut commands, mut blocked, mut erased) = (Vec::new(), Vec::new(), Vec::new());
+        let mut invalid = Vec::new();
         while commands.len() < ORDERS_MAX.min(trunk_room) {
             let has_line = staffing.allows_line(budget) && wants_line(&staffing, &today, budget);
             let can_dial = has_line || staffing.has_spare_agent();
@@ -189,6 +192,10 @@ impl Planner {
                 blocked.push(row);
                 continue;
             };
+            if is_invalid(number.as_str()) {
+                invalid.push(row);
+                continue;
+            }
             let zones = &self.list.zones[self.list.row_zones[row as usize] as usize];
             // The limits on a row leave room for these attributes.
             let attributes =
@@ -215,9 +222,15 @@ impl Planner {
             commands
                 .push(CampaignCommand::Dial { campaign: campaign.id.clone(), order: order.into() });
         }
-        if !blocked.is_empty() || !erased.is_empty() {
+        if [&blocked, &erased, &invalid].iter().any(|rows| !rows.is_empty()) {
             let (campaign, revision) = (campaign.id.clone(), campaign.revision);
-            commands.push(CampaignCommand::Exclude { campaign, revision, blocked, erased });
+            commands.push(CampaignCommand::Exclude {
+                campaign,
+                revision,
+                blocked,
+                erased,
+                invalid,
+            });
         }
         commands
     }

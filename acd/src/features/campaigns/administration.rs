@@ -211,8 +211,13 @@ impl Centre {
         expected: Revision,
         blocked: &[u32],
         erased: &[u32],
+        invalid: &[u32],
     ) -> Result<(), Rejection> {
-        limit("rows of a list", blocked.len() + erased.len(), limits::EXCLUDED_AT_ONCE_MAX)?;
+        limit(
+            "rows of a list",
+            blocked.len() + erased.len() + invalid.len(),
+            limits::EXCLUDED_AT_ONCE_MAX,
+        )?;
         let now = self.now();
         let campaign = self.campaign_mut(id)?;
         check_revision(id.as_str(), Some(expected), Some(campaign.revision))?;
@@ -220,7 +225,11 @@ impl Centre {
             let erased = BTreeSet::from_iter(erased.iter().copied().map(u64::from));
             campaign.dialled.remove_where(|row| erased.contains(&row));
         }
-        for (rows, result) in [(blocked, RowResult::DoNotCall), (erased, RowResult::Erased)] {
+        for (rows, result) in [
+            (blocked, RowResult::DoNotCall),
+            (erased, RowResult::Erased),
+            (invalid, RowResult::InvalidNumber),
+        ] {
             for row in rows {
                 let state = campaign.progress.get(*row);
                 if state.and_then(|it| campaign.retry_minutes(it.result, it.attempts)).is_some() {

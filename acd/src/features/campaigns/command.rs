@@ -78,6 +78,8 @@ pub enum CampaignCommand {
         blocked: Vec<u32>,
         /// The rows of erased customers.
         erased: Vec<u32>,
+        /// The rows with premium-rate or impossible numbers. Empty below feature level 7.
+        invalid: Vec<u32>,
     },
     /// Replaces the list by a copy without erased customers. Sent by the leader.
     ReplaceList {
@@ -222,7 +224,7 @@ stored_commands! {
         Delete { campaign }
         Export { campaign, part }
         Dial { campaign, order }
-        Exclude { campaign, revision, blocked, erased }
+        Exclude { campaign, revision, blocked, erased, invalid }
         ReplaceList { campaign, erasure, list }
         ReportLine { contact, failure }
         RequestCallback { contact, queue, number, site, skills, attributes; at as at_ms }

@@ -279,8 +279,8 @@ impl Feature for Campaigns {
             C::SetStatus { campaign, status } => centre.set_campaign_status(&campaign, status),
             C::Delete { campaign } => centre.delete_campaign(&campaign),
             C::Export { campaign, .. } => centre.find_campaign(&campaign).map(drop),
-            C::Exclude { campaign, revision, blocked, erased } => {
-                centre.exclude_rows(&campaign, revision, &blocked, &erased)
+            C::Exclude { campaign, revision, blocked, erased, invalid } => {
+                centre.exclude_rows(&campaign, revision, &blocked, &erased, &invalid)
             }
             C::ReplaceList { campaign, erasure, list } => {
                 centre.replace_list(&campaign, erasure, list)

@@ -19,13 +19,14 @@ fn leader_changes_neither_repeat_nor_skip_a_row() {
         &rows,
     );
     sim.blocked.push(rows.rows[1].number.clone());
+    sim.invalid.push(rows.rows[2].number.clone());
     for _ in 0..60 {
         sim.run(Millis::seconds(47));
         sim.change_leader(&rows);
     }
-    assert!(sim.dialled.iter().map(|(row, _)| *row).eq(2..300));
-    let excluded = [0, 1].map(|row| sim.campaign().progress.get(row).unwrap().result);
-    assert_eq!(excluded, [RowResult::Erased, RowResult::DoNotCall]);
+    assert!(sim.dialled.iter().map(|(row, _)| *row).eq(3..300));
+    let excluded = [0, 1, 2].map(|row| sim.campaign().progress.get(row).unwrap().result);
+    assert_eq!(excluded, [RowResult::Erased, RowResult::DoNotCall, RowResult::InvalidNumber]);
     assert_eq!(
         dialler::report(&sim.centre, sim.campaign(), sim.centre.now()).activity(),
         CampaignActivity::Completed

@@ -47,7 +47,8 @@ fn answers_in_one_part_apply_to_the_empty_cells_of_another() {
         rows.rows.iter().map(|row| CallListRows { rows: vec![row.clone()], ..rows.clone() });
     let assets = parts.map(|part| part.encode_to_vec().into()).collect();
     let situation = dialler::Situation::of(&sim.centre, sim.campaign(), sim.centre.now()).unwrap();
-    let commands = Planner::new(sim.campaign(), assets).unwrap().plan(&situation, |_| false);
+    let commands =
+        Planner::new(sim.campaign(), assets).unwrap().plan(&situation, |_| false, |_| false);
     assert!(format!("{commands:?}").contains("blocked: [0]"), "{commands:?}");
 }
 

@@ -70,6 +70,7 @@ pub struct Simulation {
     pub answer_rate: f64,
     pub inbound_per_hour: f64,
     pub blocked: Vec<String>,
+    pub invalid: Vec<String>,
     /// Returns the carrier's immediate rejection of a row, if any.
     pub carrier: fn(u32) -> Option<DialFault>,
     /// The row and time of each attempt.
@@ -89,6 +90,7 @@ impl Simulation {
             answer_rate: 0.3,
             inbound_per_hour: 0.0,
             blocked: Vec::new(),
+            invalid: Vec::new(),
             carrier: |_| None,
             dialled: Vec::new(),
             inbound_waits: Vec::new(),
@@ -268,7 +270,8 @@ impl Simulation {
             return;
         };
         let is_blocked = |number: &str| self.blocked.iter().any(|it| it == number);
-        for command in self.planner.as_mut().unwrap().plan(&situation, is_blocked) {
+        let is_invalid = |number: &str| self.invalid.iter().any(|it| it == number);
+        for command in self.planner.as_mut().unwrap().plan(&situation, is_blocked, is_invalid) {
             if let CampaignCommand::Dial { order, .. } = &command {
                 self.dialled.push((order.row, self.now));
             }

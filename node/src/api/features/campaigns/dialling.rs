@@ -95,13 +95,13 @@ async fn dial<RT: AsyncRuntime>(
     };
     let plan = move || {
         // A row that the outbound gate would reject is excluded, instead of being ordered again.
-        let is_forbidden = |number: &str| {
+        let is_invalid = |number: &str| {
             let Some(allowed) = &allowed else { return false };
             classify(None, number)
                 .is_some_and(|it| it.check(CallPurpose::Marketing, allowed).is_err())
         };
-        let is_blocked = |number: &str| index.check(number, &recent).listed || is_forbidden(number);
-        let commands = cached.planner.plan(&situation, is_blocked);
+        let is_blocked = |number: &str| index.check(number, &recent).listed;
+        let commands = cached.planner.plan(&situation, is_blocked, is_invalid);
         Ok((cached, commands))
     };
     let (cached, commands) = compute::<RT, _>(plan).await?;

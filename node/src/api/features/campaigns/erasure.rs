@@ -64,8 +64,17 @@ async fn rewrite_list<RT: AsyncRuntime>(
     // The state machine then drops the hashes of these rows' numbers.
     for erased in erased.chunks(EXCLUDED_AT_ONCE_MAX) {
         let (campaign, erased) = (id.clone(), erased.to_vec());
-        submit(node, CampaignCommand::Exclude { campaign, revision, blocked: Vec::new(), erased })
-            .await?;
+        submit(
+            node,
+            CampaignCommand::Exclude {
+                campaign,
+                revision,
+                blocked: Vec::new(),
+                erased,
+                invalid: Vec::new(),
+            },
+        )
+        .await?;
     }
     submit(node, CampaignCommand::ReplaceList { campaign: id, erasure: pending_erasure, list })
         .await

@@ -54,6 +54,7 @@ pub(super) async fn stop_rows<RT: AsyncRuntime>(
                     revision,
                     blocked: rows,
                     erased: Vec::new(),
+                    invalid: Vec::new(),
                 };
                 submit(node, exclude).await?;
                 continue;
