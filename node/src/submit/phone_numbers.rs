@@ -1,12 +1,17 @@
 //! Completes and screens customers' telephone numbers before a command is proposed.
 
+use std::collections::BTreeMap;
+
 use acd::Centre;
 use acd::command::{CallPurpose, CompletedNumber, NumberKind, Screening, Submission};
 use acd::config::PhoneNumber;
+use acd::features::do_not_call::DoNotCallEntry;
 use acd::level;
 use acd::limits::COMPLETED_NUMBERS_MAX;
 use acd::text::Label;
+use dialler::do_not_call::DoNotCallIndex;
 use i18n::numbers::{classify, readings, to_e164};
+use proto::api::v1::CheckDoNotCallResponse;
 
 use crate::replica::ReplicaState;
 
@@ -52,24 +57,48 @@ pub(super) fn with_screening(state: &ReplicaState, submission: &Submission) -> O
     (screening != submission.screening).then(|| Submission { screening, ..submission.clone() })
 }
 
+/// Returns the do-not-call entry that forbids a call to `number`. A number without a country code
+/// is listed if any of its E.164 candidates is.
+pub(crate) fn find_listed(
+    index: &DoNotCallIndex,
+    recent: &BTreeMap<u64, DoNotCallEntry>,
+    number: &str,
+    is_marketing: bool,
+) -> Option<CheckDoNotCallResponse> {
+    let candidates = if number.starts_with('+') { vec![number.into()] } else { readings(number) };
+    candidates.iter().map(|it| index.check_call(it, recent, is_marketing)).find(|it| it.listed)
+}
+
 fn screen(state: &ReplicaState, submission: &Submission) -> Option<Screening> {
     // The view is released first, as above.
-    let (call, has_gate, recent) = {
+    let (call, has_gate, recent, allowed, index) = {
         let view = state.view();
         let centre = view.centre();
         let call = centre.outbound_call(&submission.principal, &submission.command)?;
-        (call, centre.version() >= level::OUTBOUND_GATE, centre.recent_do_not_call().clone())
+        let has_gate = centre.version() >= level::OUTBOUND_GATE;
+        // A lagging index may lack the hash key. If the list has assets, the state machine rejects
+        // the stale lookup; otherwise a current index costs nothing to build.
+        let index = state.do_not_call_index();
+        let list = centre.do_not_call().filter(|it| !index.is_current(Some(it)));
+        let current = list.and_then(|it| DoNotCallIndex::new(it.clone(), BTreeMap::new()).ok());
+        let (recent, allowed) = (centre.recent_do_not_call(), centre.allowed_prefixes());
+        (call, has_gate, recent.clone(), allowed.clone(), current.map_or(index, Into::into))
     };
-    let (index, is_marketing) = (state.do_not_call_index(), call.purpose == CallPurpose::Marketing);
+    let is_marketing = call.purpose == CallPurpose::Marketing;
     let mut dialled = classify(call.plan.as_ref(), &call.written);
-    // Without a numbering plan, a national number is listed if any of its E.164 candidates is.
-    if let Some(incomplete) = dialled.as_mut().filter(|it| it.kind == NumberKind::Incomplete)
-        && let Some(listed) = readings(incomplete.number.as_str())
-            .iter()
-            .find(|it| index.check_call(it, &recent, is_marketing).listed)
-        && let Ok(listed) = PhoneNumber::new(listed)
+    // An allowed prefix may be the PBX's trunk access code, followed by a public number.
+    let is_matched_by_digits = |kind: NumberKind, number: &str| {
+        kind == NumberKind::Incomplete
+            || kind == NumberKind::Impossible
+                && call.purpose.is_screened()
+                && allowed.covers(number)
+    };
+    if let Some(dialled) = &mut dialled
+        && is_matched_by_digits(dialled.kind, dialled.number.as_str())
+        && let Some(listed) = find_listed(&index, &recent, dialled.number.as_str(), is_marketing)
+        && let Ok(listed) = PhoneNumber::new(&listed.number)
     {
-        incomplete.number = listed;
+        (dialled.number, dialled.kind) = (listed, NumberKind::Public);
     }
     let number = dialled.as_ref().map_or(call.written.as_str(), |it| it.number.as_str());
     let lookup = index.screen(number, is_marketing);

@@ -40,6 +40,11 @@ impl Centre {
         let slot = |site: &SiteId| self.sites.find(site.as_str());
         let is_new = |id: &ContactId| self.contact(id).is_none() && self.closed.find(id).is_none();
         let text = |number: &PhoneNumber| String::from(number.as_str());
+        // A node that has not applied a contact yet reads its numbers with the centre's plan.
+        let site_of = |id: &ContactId| match self.contact(id) {
+            Some(contact) => Some(Some(contact.site)),
+            None => is_new(id).then_some(None),
+        };
         let (purpose, site, written) = match command {
             Command::Agent(AgentCommand::Call { agent, contact, number, .. })
                 if is_new(contact) =>
@@ -54,24 +59,22 @@ impl Centre {
                 to: TransferTarget::Number(number),
                 ..
             }) => {
-                let contact = self.contact(contact)?;
-                if contact.details.as_ref().is_some_and(|details| details.passed_out) {
+                if self.contact(contact).and_then(|it| it.details.as_ref()).is_some_and(|it| it.passed_out) {
                     return None;
                 }
-                (Service, Some(contact.site), text(number))
+                (Service, site_of(contact)?, text(number))
             }
             Command::Work(WorkCommand::Consult {
                 contact,
                 consult,
                 to: TransferTarget::Number(number),
                 ..
-            }) if is_new(consult) => (Service, Some(self.contact(contact)?.site), text(number)),
+            }) if is_new(consult) => (Service, site_of(contact)?, text(number)),
             Command::Work(WorkCommand::CallBackAt { contact, callback, number, .. })
                 if is_new(callback) =>
             {
-                let contact = self.contact(contact)?;
-                let own = || number_to_dial(contact.channel, &contact.attributes);
-                (Service, Some(contact.site), number.as_ref().map(text).or_else(own)?)
+                let own = || self.contact(contact).and_then(|it| number_to_dial(it.channel, &it.attributes));
+                (Service, site_of(contact)?, number.as_ref().map(text).or_else(own)?)
             }
             Command::Campaign(CampaignCommand::Dial { order, .. }) => {
                 (Marketing, None, text(&order.number))

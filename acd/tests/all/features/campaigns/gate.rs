@@ -249,6 +249,18 @@ fn every_way_of_placing_a_call_passes_the_gate() {
 }
 
 #[test]
+fn node_that_has_not_applied_the_contact_still_reads_the_number() {
+    let lagging = scene_with_key();
+    let in_calls = ways().into_iter().filter(|(name, ..)| name.starts_with("WorkCommand."));
+    let calls = in_calls.map(|(_, _, prepare)| prepare(&mut scene_with_key()));
+    let read: Vec<_> = calls
+        .map(|(who, command)| lagging.centre.outbound_call(&principal(who), &command).is_some())
+        .collect();
+    // The third promises a callback to the contact's own number, which connectors check.
+    assert_eq!(read, [true, true, false, true]);
+}
+
+#[test]
 fn retry_gets_the_original_reply_after_the_number_was_listed() {
     let creating = ["request_callback", "call", "consult", "call_back_at", "enqueue", "transfer"];
     for (name, _, prepare) in ways() {

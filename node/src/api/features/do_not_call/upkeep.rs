@@ -1,5 +1,6 @@
 //! Keeps each node's index current. The leader also creates the list's key, archives single
-//! entries, and withdraws the pending calls that a bulk list forbids.
+//! entries, and withdraws the pending calls that the state machine cannot find in the list: those
+//! that a bulk list forbids, and those without a country code.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -15,6 +16,7 @@ use openraft_rt::AsyncRuntime;
 
 use crate::api::features::outbound::{Failure, compute, ensure_key, is_cluster_leader, submit};
 use crate::node::Node;
+use crate::submit::find_listed;
 
 /// Minimum interval between comparisons of the index with the state. Calls are rejected while they differ.
 const CHECK_INTERVAL: Duration = Duration::from_millis(200);
@@ -58,9 +60,10 @@ async fn step<RT: AsyncRuntime>(node: &Node<RT>, swept: &mut Revision) -> Result
         return Ok(());
     }
     screen_rescues(node).await?;
-    if *swept != revision {
+    let latest = recent.values().map(|entry| entry.change.revision).fold(revision, Ord::max);
+    if *swept != latest {
         withdraw_listed_calls(node).await?;
-        *swept = revision;
+        *swept = latest;
     }
     if recent.len() >= ARCHIVE_AT {
         let (content, through) = encode_archive(&recent);
@@ -116,24 +119,34 @@ async fn screen_rescues<RT: AsyncRuntime>(node: &Node<RT>) -> Result<(), Failure
 async fn withdraw_listed_calls<RT: AsyncRuntime>(node: &Node<RT>) -> Result<(), Failure> {
     let (calls, recent) = {
         let view = node.state().view();
-        // A callback that the caller requested stands for an inbound call, which is still served.
-        let is_outbound = |it: &Contact| {
-            it.callback().rescued || it.details.as_ref().is_none_or(|it| it.origin.is_none())
+        let is_requested = |it: &Contact| {
+            !it.callback().rescued && it.details.as_ref().is_some_and(|it| it.origin.is_some())
         };
-        let calls = view.centre().pending_calls().into_iter().filter(|(it, _)| is_outbound(it));
-        let calls: Vec<_> = calls
+        let calls: Vec<_> = view
+            .centre()
+            .pending_calls()
+            .into_iter()
             .map(|(it, number)| {
-                (it.id.clone(), it.seq, number, view.centre().is_marketing_call(it))
+                (
+                    it.id.clone(),
+                    it.seq,
+                    number,
+                    view.centre().is_marketing_call(it),
+                    is_requested(it),
+                )
             })
             .collect();
         (calls, view.centre().recent_do_not_call().clone())
     };
     let index = node.state().do_not_call_index();
     let find = move || {
-        // A later contact has passed its own check, or is exempt.
-        let listed = calls.into_iter().filter(|(_, seq, number, is_marketing)| {
-            let found = index.check_call(number, &recent, *is_marketing);
-            found.listed && found.change.is_some_and(|change| change.revision > seq.0)
+        let listed = calls.into_iter().filter(|(_, seq, number, is_marketing, is_requested)| {
+            find_listed(&index, &recent, number, *is_marketing).is_some_and(|found| {
+                // A requested callback stands for an inbound call, which no bulk list forbids.
+                let is_exempt = *is_requested && found.import.is_some();
+                // A later contact has passed its own check, or is exempt.
+                !is_exempt && found.change.is_some_and(|change| change.revision > seq.0)
+            })
         });
         Ok(listed.map(|(contact, ..)| contact).collect::<Vec<_>>())
     };
