@@ -186,6 +186,21 @@ impl Centre {
         }
     }
 
+    /// Returns whether a disconnected ingress may still report that `contact` has ended.
+    pub fn awaits_ingress(&self, contact: &Contact) -> bool {
+        if matches!(contact.stage, Stage::Stranded { .. }) {
+            // A connected ingress has reported the call as lost; only its position is kept.
+            return self.streams_of(&contact.ingress).is_empty();
+        }
+        let Some(with) = contact.stage.engagement().filter(|_| contact.orphaned) else {
+            return false;
+        };
+        // With its agent present, a conversation stays orphaned until its ingress claims it.
+        contact.channel.needs_ingress()
+            && (self.is_ingress_detached(&contact.ingress)
+                || self.agents.get(with.agent).live_session().is_some())
+    }
+
     /// Restores an orphaned conversation once its agent and ingress are both back.
     pub(crate) fn restore_orphan(&mut self, slot: Slot<Contact>) {
         let contact = self.contacts.get(slot);

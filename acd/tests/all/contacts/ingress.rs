@@ -293,6 +293,24 @@ fn double_orphan_is_adopted_when_both_return() {
 }
 
 #[test]
+fn only_the_loss_of_its_ingress_leaves_the_end_of_a_conversation_unknown() {
+    let mut s = scene_with_attached_ingress();
+    let is_awaited = |s: &Scene| s.centre.awaits_ingress(s.contact("c1"));
+    s.add_ready_agent("anna", "kyiv", &[("billing", 1)]);
+    s.call("c1", "billing", "lviv");
+    s.connect("c1");
+    s.lose_session("anna");
+    assert!(s.contact("c1").orphaned && !is_awaited(&s));
+    s.detach("edge-lviv", "lviv");
+    assert!(is_awaited(&s));
+    s.log_in("anna", "kyiv");
+    s.attach("edge-lviv", "lviv");
+    assert!(is_awaited(&s), "the ingress has not claimed the call");
+    s.reattach("edge-lviv", &["c1"]);
+    assert!(!is_awaited(&s));
+}
+
+#[test]
 fn conversation_survives_while_ingress_carries_it() {
     let mut s = scene_with_attached_ingress();
     s.add_ready_agent("anna", "kyiv", &[("billing", 1)]);

@@ -169,7 +169,9 @@ fn supervisor_finds_complaint_through_site_loss() {
 
 #[test]
 fn every_report_and_list_sorts_prints_and_exports() {
-    let centre = WebFixture::shared();
+    // An export fails while an ingress is disconnected, as those of other tests are.
+    let _turn = ClusterPermit::acquire_loaded();
+    let centre = WebFixture::isolated("exports");
     let desk = handle_complaints(&centre);
     let customer = json!({ "from": "+380441230987" });
     centre.enqueue_email("lost-delivery", "deliveries", &customer);

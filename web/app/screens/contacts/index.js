@@ -153,12 +153,15 @@ export async function mount({root, toolbar, signal, user, onLocation}) {
     render(failure ?? undefined)
   }
 
-  /** Reads the whole list again as an export, and shows it. Returns false if the user has left the list. */
-  async function readForExport() {
+  /**
+   * Reads the whole list again as an export, and shows it. Returns false if the user has left the list.
+   * @param {{showsGaps?: boolean}} [output]
+   */
+  async function readForExport(output) {
     const [before, own] = [search, new Search(query, directory, now())]
     const isWanted = () => search === before && !signal.aborted
     toast(t('contacts-exporting'), {tone: 'accent'})
-    await own.readForExport(isWanted)
+    await own.readForExport(isWanted, output)
     if (!isWanted()) return false
     search = own
     list.ariaBusy = 'false'
@@ -169,7 +172,7 @@ export async function mount({root, toolbar, signal, user, onLocation}) {
   const csv = () => withConstants(contactsCsv(table.sortedRows, directory), periodColumns(search.period, now()))
   const actions = exportMenu({
     save: async () => (await readForExport()) && downloadCsv(title(), csv()),
-    print: async () => (await readForExport()) && print(),
+    print: async () => (await readForExport({showsGaps: true})) && print(),
     title,
     url: () =>
       location.origin +

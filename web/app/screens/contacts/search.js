@@ -81,14 +81,18 @@ export class Search {
     while (this.next && needsMore() && isWanted())
   }
 
-  /** Reads all contacts of a new search, or throws. The audit log records an export. @param {() => boolean} isWanted */
-  async readForExport(isWanted) {
+  /**
+   * Reads all contacts of a new search, or throws. The audit log records an export.
+   * @param {() => boolean} isWanted
+   * @param {{showsGaps?: boolean}} [output] `showsGaps`: the output has the banner of an incomplete list.
+   */
+  async readForExport(isWanted, {showsGaps} = {}) {
     const limit = EXPORT_PAGE_SIZE
     // A gateway of the previous release rejects `export`, and audits each page as a search.
     const retryUnmarked = (/** @type {unknown} */ error) =>
       error instanceof ApiError && error.status === 400 ? this.#readPage({limit}) : Promise.reject(error)
     do await this.#readPage({limit, export: true}).catch(retryUnmarked)
     while (this.next && this.contacts.length < EXPORT_ROWS_MAX && isWanted())
-    if (isWanted()) requireComplete({isIncomplete: this.isIncomplete, hasMore: this.next})
+    if (isWanted()) requireComplete({isIncomplete: this.isIncomplete && !showsGaps, hasMore: this.next})
   }
 }

@@ -7,7 +7,6 @@
 //! quorum to record the loss of a site.
 
 use acd::Centre;
-use acd::contact::Stage;
 use acd::event::SiteState;
 use acd::level;
 use acd::limits::EVENT_AGE_MAX;
@@ -87,11 +86,7 @@ fn unreported_since(centre: &Centre) -> Option<LogTime> {
     if centre.version() < level::EVENT_AGE || centre.is_replay() {
         return None;
     }
-    let disconnected = centre.tables().contacts().filter(|contact| match contact.stage {
-        // A connected ingress has reported the call as lost; only its position is kept.
-        Stage::Stranded { .. } => centre.streams_of(&contact.ingress).is_empty(),
-        _ => contact.orphaned,
-    });
+    let disconnected = centre.tables().contacts().filter(|it| centre.awaits_ingress(it));
     let earliest = disconnected.map(|contact| contact.entered_queue).min()?;
     Some(earliest.max(LogTime(centre.now().0.saturating_sub(EVENT_AGE_MAX.0))))
 }
