@@ -78,7 +78,7 @@ impl FirstReplies {
         if !is_remembered(ledger, contact) {
             return Ok(());
         }
-        if first == submission {
+        if is_retry(first, submission) {
             return check_same_reply("enqueue", contact.as_str(), first_answer, answer);
         }
         match answer {
@@ -116,7 +116,7 @@ impl FirstReplies {
             return Ok(());
         };
         let age = ledger.clocks.now.since(request.issued_at);
-        if first != submission || age > limits::REQUEST_WINDOW {
+        if !is_retry(first, submission) || age > limits::REQUEST_WINDOW {
             return Ok(());
         }
         check_same_reply("request", &format!("{:x}", request.id.0), first_answer, answer)
@@ -162,6 +162,17 @@ impl FirstReplies {
             Ok(())
         }
     }
+}
+
+/// Returns whether a client sent `first` again. The receiving nodes' annotations can differ.
+fn is_retry(first: &Submission, second: &Submission) -> bool {
+    let as_sent = |it: &Submission| Submission {
+        way: None,
+        numbers: Vec::new(),
+        screening: None,
+        ..it.clone()
+    };
+    as_sent(first) == as_sent(second)
 }
 
 fn check_same_reply(

@@ -15,7 +15,7 @@ static ADDRESS_LOCK: Mutex<()> = Mutex::new(());
 
 fn check(outcome: &SeedOutcome) {
     let SeedOutcome { report, verdicts, .. } = outcome;
-    assert!(report.passes(), "{report:#?}\n{verdicts:#?}");
+    assert!(report.passes(), "{verdicts:?}\n{report:#?}");
 }
 
 #[test]

@@ -206,6 +206,18 @@ fn retry_after_restart_history() -> (HistoryBuilder, u64, u64) {
 }
 
 #[test]
+fn retry_through_another_node_may_have_other_lookups() {
+    let (builder, repeated, _) = retry_after_restart_history();
+    let mut history = builder.finish();
+    modify_entry(&mut history, repeated, &BOTH_REPLICAS, |entry| {
+        let none = acd::ids::Revision(0);
+        entry.submissions[0].screening =
+            Some(acd::command::Screening { assets_revision: none, listed_by: none, dialled: None });
+    });
+    assert_eq!(verdict(&history, Invariant::I6), Verdict::True);
+}
+
+#[test]
 fn detects_state_missing_from_snapshot() {
     let (builder, repeated, asked_again) = retry_after_restart_history();
     let history = builder.finish();
