@@ -45,7 +45,7 @@ pub fn found(rng: &mut TestRng) -> Result<Driver, String> {
         site: configs::site("kyiv"),
         admin: principal(OPERATOR),
         replay,
-        rules: *rng.of(&[None, Some(2), Some(3), Some(4), Some(5), Some(6)]),
+        rules: *rng.of(&[None, Some(2), Some(3), Some(4), Some(5), Some(6), Some(7)]),
     };
     world.apply_entry(vec![by("node-1", ClusterCommand::Tick)])?;
     world.apply_entry(vec![by("anybody", init)])?;

@@ -18,7 +18,7 @@ use proto::stored::v1::{CallListRow, CallListRows, CampaignSettings, DialMode, R
 
 use super::actor::{Actor, Environment, RpcAttempt};
 use super::setup::{GATEWAY, OUTBOUND_QUEUE, valid};
-use crate::history::Objection;
+use crate::history::{Objection, Outcome};
 use crate::sim::clock::START_MS;
 
 const ROWS: u32 = 32;
@@ -27,6 +27,7 @@ const FIRST_ROWS: u32 = 24;
 /// The number of row 0. Customers who request callbacks have the numbers after the last row's.
 const FIRST_NUMBER: u64 = 380_501_000_000;
 const CALLBACKS: u32 = 6;
+const PREMIUM_NUMBER: &str = "+380900212345";
 
 fn number_of(customer: u32) -> String {
     format!("+{}", FIRST_NUMBER + u64::from(customer))
@@ -113,7 +114,13 @@ pub(super) async fn run_objections(environment: &Environment) {
         if round % 3 == 2 {
             change_list(&mut manager, &Change::AddMarketing(number_of(customer))).await;
         }
-        request_callback(&mut website, customer).await;
+        request_callback(&mut website, customer, &number_of(customer)).await;
+        if round == CALLBACKS / 2 {
+            let outcome = request_callback(&mut website, ROWS + CALLBACKS, PREMIUM_NUMBER).await;
+            let is_gated =
+                matches!(&outcome, Outcome::Rejected { code, .. } if code == "premium-number");
+            assert!(is_gated, "the callback to a premium-rate number got {outcome:?}");
+        }
         if round % 3 == 0 {
             for number in [customer, row].map(number_of) {
                 let index = change_list(&mut manager, &Change::Add(number.clone())).await;
@@ -124,17 +131,21 @@ pub(super) async fn run_objections(environment: &Environment) {
     }
 }
 
-async fn request_callback(website: &mut Actor<'_>, customer: u32) {
+async fn request_callback(website: &mut Actor<'_>, customer: u32, number: &str) -> Outcome {
     let request = CampaignCommand::RequestCallback {
         contact: valid(ContactId::new(&format!("callback-{customer}"))),
         queue: valid(QueueId::new(OUTBOUND_QUEUE)),
-        number: valid(PhoneNumber::new(&number_of(customer))),
+        number: valid(PhoneNumber::new(number)),
         at: Some(website.read(|centre| centre.now().plus(Millis::seconds(8))).await),
         site: None,
         skills: Vec::new(),
         attributes: Attributes::default(),
     };
-    while website.submit(request.clone()).await.index().is_none() {
+    loop {
+        let outcome = website.submit(request.clone()).await;
+        if outcome.index().is_some() {
+            return outcome;
+        }
         website.read(|_| ()).await;
     }
 }
