@@ -16,6 +16,7 @@ use node::environment::{SystemClock, WallClock};
 use node::submit::Answer;
 use proto::CONTACT_OVER;
 use proto::api::v1 as api;
+use proto::api::v1::reads_client::ReadsClient;
 use proto::api::v1::watch_request::Filter;
 use proto::stored::v1 as stored;
 use proto::stored::v1::{contact_command, submission, work_command};
@@ -230,7 +231,9 @@ async fn unauthorised_and_invalid_calls_are_rejected_with_reasons() {
     assert_eq!(cluster.unwrap().into_inner().cluster.unwrap().name, "Test");
     centre.configure(grant(&[])).await;
     centre.cluster.assert_converged().await;
-    denied(centre.reads(2, "nobody").get_cluster(api::GetClusterRequest::default())).await;
+    // The node closes the connections of a principal who has lost the last role.
+    let mut reconnected = ReadsClient::with_origin(centre.channel(2, "nobody"), origin());
+    denied(reconnected.get_cluster(api::GetClusterRequest::default())).await;
 
     // A malformed id gets a command rejected, and makes a read an invalid argument.
     let (index, code, message) =

@@ -56,7 +56,8 @@ pub fn run_at<F: FnOnce()>(start_time: &str, test: F) {
     compiler.args(["-shared", "-fPIC", "-O1", LIBRARY_SOURCE, "-ldl", "-o", "environment.so"]);
     assert!(compiler.current_dir(&dir).status().expect("a C compiler (cc)").success());
 
-    let _permit = ClusterPermit::acquire_idle();
+    // The nodes are busy with migrations and indexes, and more of them cause elections.
+    let _permit = ClusterPermit::acquire_one_of(3);
     let (port, _reservation) = reserve_port();
     let mut command = Command::new(env::current_exe().expect("the test binary's path"));
     // Unlike `LD_PRELOAD`, the search path may contain spaces.

@@ -46,6 +46,9 @@ const UNSUPPORTED_METHOD: (&str, &str) = ("PATCH /v1/contacts/call-1", "POST /v1
 /// between releases, because clients use the `code` field.
 const PROBLEM_DETAIL_PATH: &str = "/body/detail";
 
+/// The start of the script's last part, which waits for an orphaned e-mail to return to its queue.
+const ORPHANED_MAIL_REQUEST: &str = "PUT /v1/contacts/mail-2 ";
+
 /// A gateway and its HTTP clients, in front of a cluster whose data was written by an earlier
 /// release.
 struct HttpScenario {
@@ -122,11 +125,25 @@ impl HttpScenario {
         Self { clients, deliveries, normaliser, gateway, cluster }
     }
 
+    /// Makes orphans expire at once. Earlier in the script, a reconnection would end a call.
+    fn shorten_orphan_timeout(&self) {
+        let file = self.cluster.dir.join("more.toml");
+        let centre = fs::read_to_string(&file).expect("readable");
+        let (settings, _) = centre.split_once("[[").expect("settings come first");
+        let settings = settings.replace("orphan_after = \"10m\"", "orphan_after = \"100ms\"");
+        fs::write(&file, settings).expect("writable");
+        let file = file.to_str().expect("UTF-8");
+        self.cluster.operator.run_ok(&["apply", "-f", file, "--yes", "--reason", "test"]);
+    }
+
     /// Executes one line of the request script, and returns the response in the format of the
     /// recorded fixtures.
     fn run_line(&mut self, line: &str) -> Value {
         let (who, what) = line.split_once(' ').expect("the line names the requester");
         let what = if what == UNSUPPORTED_METHOD.0 { UNSUPPORTED_METHOD.1 } else { what };
+        if what.starts_with(ORPHANED_MAIL_REQUEST) {
+            self.shorten_orphan_timeout();
+        }
         let client = self.clients.entry(who.to_owned()).or_default();
         let mut answer = match line.strip_prefix("hook gets ") {
             Some(wanted) => {

@@ -105,7 +105,7 @@ impl HttpClient {
     /// chunk, so no chunk starts mid-line.
     fn next_event(&mut self, expected: &str) -> Value {
         let stream = &mut self.stream.as_mut().expect("a stream").body;
-        let (start, mut name) = (Instant::now(), None);
+        let (start, mut name, mut skipped) = (Instant::now(), None, Vec::new());
         // Keep-alives arrive continuously, so check the deadline here.
         for line in stream.lines().take_while(|_| start.elapsed() < TEST_TIMEOUT) {
             let line = line.unwrap_or_else(|error| panic!("no event with {expected}: {error}"));
@@ -116,11 +116,13 @@ impl HttpClient {
                     let data: Value = serde_json::from_str(data).expect("JSON");
                     return json!({ "event": name, "body": data });
                 }
+                Some(("data", data)) => skipped.push(data.to_owned()),
                 None if line.is_empty() => name = None,
                 _ => {}
             }
         }
-        panic!("no event with {expected}")
+        skipped.reverse();
+        panic!("no event with {expected} in {:?}; latest first: {skipped:?}", start.elapsed())
     }
 
     /// Signs in at the identity provider, to which the last response redirected.
