@@ -10,3 +10,5 @@ upgrade-change-hot-desking = Logging in at another person's phone needs a PIN. A
 upgrade-change-sign-in = Single sign-on binds each account to its identity at the provider, and only the newest invitation works.
 upgrade-change-join-tokens = Deleting a site revokes its join tokens, and a new single-use token ends with its issuer's access.
 upgrade-change-call-privacy = A recording's pause applies to the next agent, a mute lasts through a hold, and keypad digits are not stored.
+upgrade-change-lookups = CRM lookups are signed.
+upgrade-change-agents-work = Script answers are accepted for five minutes after wrap-up, and an erasure keeps the attachments of drafts to other customers.

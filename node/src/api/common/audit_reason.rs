@@ -86,4 +86,3 @@ pub(crate) fn customer_identifiers(
     let is_customer = |id: &String| contacts.iter().all(|contact| contact.as_str() != id);
     Ok(found.into_iter().chain(linked).filter(is_customer).collect())
 }
-

@@ -55,6 +55,8 @@ fn changed_defaults(level: u32) -> Vec<&'static str> {
         tr!("upgrade-change-sign-in"),
         tr!("upgrade-change-join-tokens"),
         tr!("upgrade-change-call-privacy"),
+        tr!("upgrade-change-lookups"),
+        tr!("upgrade-change-agents-work"),
     ]
 }
 
