@@ -59,7 +59,8 @@ impl Centre {
                 to: TransferTarget::Number(number),
                 ..
             }) => {
-                if self.contact(contact).and_then(|it| it.details.as_ref()).is_some_and(|it| it.passed_out) {
+                let details = self.contact(contact).and_then(|it| it.details.as_ref());
+                if details.is_some_and(|details| details.passed_out) {
                     return None;
                 }
                 (Service, site_of(contact)?, text(number))
@@ -73,7 +74,8 @@ impl Centre {
             Command::Work(WorkCommand::CallBackAt { contact, callback, number, .. })
                 if is_new(callback) =>
             {
-                let own = || self.contact(contact).and_then(|it| number_to_dial(it.channel, &it.attributes));
+                let known = self.contact(contact);
+                let own = || known.and_then(|it| number_to_dial(it.channel, &it.attributes));
                 (Service, site_of(contact)?, number.as_ref().map(text).or_else(own)?)
             }
             Command::Campaign(CampaignCommand::Dial { order, .. }) => {
