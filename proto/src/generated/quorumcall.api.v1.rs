@@ -14301,6 +14301,7 @@ pub struct PhonePinStatus {
 }
 /// A request to set a PIN.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+#[prost(skip_debug)]
 pub struct SetPhonePinRequest {
     /// Required.
     #[prost(message, optional, tag = "1")]
@@ -14330,6 +14331,7 @@ pub struct ClearPhonePinRequest {
 }
 /// A phone's attempt to log in an agent.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+#[prost(skip_debug)]
 pub struct CheckPhoneLoginRequest {
     /// The agent's id.
     #[prost(string, tag = "1")]

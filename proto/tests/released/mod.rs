@@ -245,10 +245,14 @@ fn new_enum_values_require_later_feature_level() {
         "21 PLAIN_IN_IVR",
         "22 PLAIN_ISLAND_CONVERSATION",
     ];
+    // This needs `level::CALL_PRIVACY`.
+    let gated_from_level_7 = ["7 ACCESS_KIND_LOOKUP_SECRET"];
     let mut added = added_enum_values("5d74c742");
     added.retain(|value| !gated_from_level_6.contains(&value.as_str()));
     assert_eq!(added, gated);
-    assert_eq!(added_enum_values("1fe1c4e5"), gated_from_level_6);
+    let since_level_5 = [&gated_from_level_7[..], &gated_from_level_6].concat();
+    assert_eq!(added_enum_values("1fe1c4e5"), since_level_5);
+    assert_eq!(added_enum_values("57352271"), gated_from_level_7);
 }
 
 #[test]
