@@ -76,7 +76,7 @@ fn answer_chat(agent: &Page<'_>, visitor: &Widget<'_>) {
     agent.click("button", "Go available");
     agent.click("button", "Answer");
     agent.wait_for_all(&["Where is my order?"]);
-    visitor.wait_for_text("Demo user is in the chat");
+    visitor.wait_for_text("Demo is in the chat");
     reply(agent, "On its way.");
     assert_eq!(visitor.transcript(2), ["Where is my order?", "On its way."]);
 }
