@@ -4,7 +4,7 @@ use crate::{fold, search_key};
 
 /// The number of final digits that identify a phone number, whatever its prefixes.
 const SUBSCRIBER_DIGITS: usize = 7;
-/// The length from which an id is recognised inside a longer word. Shorter ids must stand alone.
+/// Minimum length of an id that matches inside a longer word. Shorter ids match only whole words.
 const DISTINCTIVE_CHARS_MIN: usize = 7;
 /// The length from which the stem of a name is recognised with another ending.
 const STEM_CHARS_MIN: usize = 4;

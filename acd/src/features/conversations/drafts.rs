@@ -1,6 +1,6 @@
 //! The files of unsent replies.
 //!
-//! After an erasure, nodes delete the unreferenced assets, because nothing shows whom those concern.
+//! After an erasure, nodes delete the unreferenced assets, because their customers are unknown.
 //! A conversation therefore refers to its uploads: they survive another customer's erasure, and
 //! become unreferenced when the conversation ends or its own customer is erased.
 

@@ -10,7 +10,7 @@ impl Centre {
         self.has_role_for(principal, Role::Supervisor, contact)
     }
 
-    /// Returns whether `principal` may still hear the recording of `contact`.
+    /// Returns whether `principal` may still play the recording of `contact`.
     pub fn may_hear_recording(&self, principal: &PrincipalId, contact: &ContactId) -> bool {
         self.has_role_for(principal, Role::Listener, contact)
     }

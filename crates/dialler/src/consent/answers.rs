@@ -1,4 +1,4 @@
-//! Tells a column of yes and no from a column of free-text evidence, such as "Web form 2026-11-02".
+//! Distinguishes yes/no columns from columns of free-text evidence, such as "Web form 2026-11-02".
 
 use super::terms::{Term, Terms};
 use super::{Statement, is_evidence_heading, is_null_date, is_placeholder};

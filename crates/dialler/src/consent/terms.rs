@@ -39,7 +39,7 @@ pub(super) enum Term {
     /// Marks consent that is yet to be given, as in "Consent requested".
     Outstanding,
     Basis,
-    /// Says how consent was given, as in "web form".
+    /// The source of consent, such as "web form".
     Source,
     /// A property of a customer that is unrelated to consent, such as "VIP".
     Fact,

@@ -136,7 +136,7 @@ enum Scheduled {
     PollClusterStatus,
     /// Read which queues are closed, for their busy lamps.
     PollQueueClosures,
-    /// Check that the users who monitor calls or hear recordings still have access.
+    /// Check the access of the users who are monitoring calls or playing recordings.
     CheckListeners,
     /// Copy the recording with this name to the configured copy directory.
     CopyRecording(String),

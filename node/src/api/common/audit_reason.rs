@@ -33,7 +33,7 @@ pub(crate) fn with_full_name(mut ids: Vec<String>, attributes: &Attributes) -> V
     ids
 }
 
-/// Returns the contacts on which `command` acts.
+/// Returns the contacts that `command` affects.
 pub(crate) fn affected_contacts(centre: &Centre, command: &Command) -> Vec<ContactId> {
     match command {
         Command::Conversation(

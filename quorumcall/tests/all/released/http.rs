@@ -125,7 +125,7 @@ impl HttpScenario {
         Self { clients, deliveries, normaliser, gateway, cluster }
     }
 
-    /// Makes orphans expire at once. Earlier in the script, a reconnection would end a call.
+    /// Shortens the orphan timeout. Earlier in the script, a reconnection would end a call.
     fn shorten_orphan_timeout(&self) {
         let file = self.cluster.dir.join("more.toml");
         let centre = fs::read_to_string(&file).expect("readable");

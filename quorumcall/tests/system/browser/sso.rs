@@ -140,7 +140,7 @@ fn sso_grants_group_roles_until_provider_revokes_access() {
     page.find("heading", "Queues");
     page.wait_for_script(RENEWED);
 
-    // One failed request signs nobody out.
+    // A single failed request does not end the session.
     provider.send_command("fail UserInfo");
     force_renewal(&page);
     page.wait_for_script(RENEWED);
