@@ -6,6 +6,7 @@ pub(crate) mod agent;
 mod allowed_prefixes;
 mod calendar;
 mod canned_replies;
+mod channel_targets;
 mod code_lists;
 pub(crate) mod drill_plan;
 mod drill_schedule;

@@ -135,6 +135,12 @@ options! {
         /// Whether agents can pick waiting conversations, and take their colleagues' pending and
         /// closed ones.
         pick: bool, since(level::SHARED_INBOX) as pick;
+        /// The service-level threshold of chats, or `None` for the default.
+        chat_threshold: Option<Millis>, since(level::CHANNEL_TARGETS) as chat_threshold_ms;
+        /// The service-level threshold of e-mails, or `None` for the default.
+        email_threshold: Option<Millis>, since(level::CHANNEL_TARGETS) as email_threshold_ms;
+        /// The service-level threshold of messages and voicemail, or `None` for the default.
+        message_threshold: Option<Millis>, since(level::CHANNEL_TARGETS) as message_threshold_ms;
     }
 
     /// A queue's treatment of waiting callers, and its canned replies. These fields own strings, so
@@ -166,9 +172,11 @@ options! {
         numbers: Option<NumberPlan>, since(level::NUMBER_PLANS) as numbers;
         /// The cost of an agent's hour, in hundredths of the centre's currency.
         hourly_rate: Option<u32>, since(level::WORKFORCE) as hourly_rate_cents;
-        /// How long the callers of the lost site wait until they become rescue callbacks. If `None`,
-        /// an operator starts the rescue.
+        /// How long the site's interrupted callers wait until they become rescue callbacks. If
+        /// `None`, the delay depends on the failure.
         rescue_after: Option<Millis>, since(level::CONTINUITY) as rescue_after_ms;
+        /// Whether only an operator starts a rescue. Overrides `rescue_after`.
+        never_rescues: bool, since(level::DEFAULT_RESCUE) as never_rescues;
     }
 
     /// Additional configuration fields of a skill. Currently empty.

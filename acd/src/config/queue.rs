@@ -220,7 +220,8 @@ pub struct QueueConfig {
     pub name: Label,
     /// The channels that the queue accepts.
     pub channels: Channels,
-    /// The queue's service level target, such as 80 % of contacts answered within 20 s.
+    /// The queue's service level target, such as 80 % of calls answered within 20 s. For other
+    /// channels, see [`Queue::target`](crate::queue::Queue::target).
     pub target: ServiceTarget,
     /// The queue's 1–8 routing steps, which widen the set of eligible agents as a contact waits.
     /// The first step applies immediately.
@@ -274,7 +275,7 @@ impl QueueConfig {
             ]),
             target: ServiceTarget {
                 percent: 80,
-                within: Millis::seconds(20),
+                within: Self::DEFAULT_THRESHOLD,
                 short_abandon: Millis::seconds(5),
             },
             steps: alloc::vec![Step::default()],

@@ -127,10 +127,7 @@ fn waiting(dashboard: &Dashboard) -> Kpi {
 fn longest_wait(dashboard: &Dashboard) -> Kpi {
     // Pick the longest wait relative to its target, since an e-mail may legitimately wait for
     // hours.
-    let waits = dashboard
-        .queues
-        .iter()
-        .map(|queue| (queue.oldest_wait_ms.unwrap_or(0), queue.target.within_ms));
+    let waits = dashboard.queues.iter().map(|queue| queue.most_urgent_wait());
     let longest = waits.max_by_key(|(wait, within)| {
         (wait.saturating_mul(1_000) / (*within).max(1), u64::MAX - within)
     });

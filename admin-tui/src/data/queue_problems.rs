@@ -35,7 +35,8 @@ impl QueueProblem {
             let mut alarms = dashboard.alarms.iter();
             alarms.any(|alarm| alarm.id.strip_prefix(kind) == Some(&*queue.id))
         };
-        let wait = wait_tone(queue.oldest_wait_ms.unwrap_or(0), queue.target.within_ms);
+        let (wait_ms, threshold_ms) = queue.most_urgent_wait();
+        let wait = wait_tone(wait_ms, threshold_ms);
         if queue.unserved > 0 || has_alarm(UNSERVED_PREFIX) {
             Self::Unserved
         } else if wait == Tone::Critical {

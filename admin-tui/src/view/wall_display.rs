@@ -118,7 +118,8 @@ fn draw_alarms(mut canvas: Canvas<'_>, model: &Model, dashboard: &Dashboard) {
 
 /// Returns the tones of a queue's waiting contacts and of its service level.
 fn tones(queue: &Queue) -> (Tone, Tone) {
-    let wait = wait_tone(queue.oldest_wait_ms.unwrap_or(0), queue.target.within_ms);
+    let (wait_ms, threshold_ms) = queue.most_urgent_wait();
+    let wait = wait_tone(wait_ms, threshold_ms);
     let waiting = if queue.unserved > 0 { Tone::Critical } else { wait };
     (waiting, level_tone(queue.recent.service_level().negative, queue.target.percent))
 }

@@ -34,6 +34,10 @@ pub struct Queue {
     pub offered: u32,
     /// Service level over the last 15 minutes, as in the console; null if it has not been evaluated yet.
     pub judged_by: Option<LevelNow>,
+    /// The wait that is longest relative to its channel's service-level threshold; absent if no
+    /// contact is waiting.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub most_urgent: Option<UrgentWait>,
     /// Agents who serve the queue, by state.
     pub agents: AgentCounts,
     /// Revision number, incremented on every change to the queue.
@@ -50,10 +54,22 @@ impl From<&api::QueueStatus> for Queue {
             unserved: queue.unserved,
             offered: queue.offered,
             judged_by: LevelNow::of(queue),
+            most_urgent: queue
+                .most_urgent
+                .map(|it| UrgentWait { wait_ms: it.wait_ms, threshold_ms: it.threshold_ms }),
             agents: AgentCounts::of(queue.agents),
             revision: queue.revision,
         }
     }
+}
+
+/// A contact's wait, and the service-level threshold that applies to the contact.
+#[derive(Clone, Copy, Debug, Serialize, JsonSchema)]
+pub struct UrgentWait {
+    /// Time in the queue, in ms.
+    pub wait_ms: u64,
+    /// Service-level threshold of the contact's channel, in ms.
+    pub threshold_ms: u64,
 }
 
 /// Current service level of a queue.

@@ -43,6 +43,7 @@ mod sign_in;
 mod site_entries;
 mod size;
 mod text;
+mod thresholds;
 mod workforce;
 
 use acd::command::Command;
@@ -78,9 +79,11 @@ pub use self::queue_exits::{OverflowEntry, SurveyEntry};
 pub use self::roster::{AgentEntry, PhoneEntry, PrincipalEntry, ScopeEntry};
 pub use self::sign_in::SignInEntry;
 pub use self::site_entries::{
-    IslandAfter, NumbersEntry, RetentionEntry, ReturnAfter, SettingsEntry, SiteEntry, SkillEntry,
+    IslandAfter, NumbersEntry, RescueAfter, RetentionEntry, ReturnAfter, SettingsEntry, SiteEntry,
+    SkillEntry,
 };
 pub use self::text::{Instant, Keyword, Named, Parsed, Text};
+pub use self::thresholds::ThresholdsEntry;
 pub use self::workforce::{HourlyRate, RebalancingEntry};
 pub use hours::{
     COMPILED_DAYS, Day, DayHours, InvalidDay, InvalidHours, InvalidZone, LocalHours, Opening,

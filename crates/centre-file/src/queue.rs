@@ -25,6 +25,7 @@ use crate::duration::Duration;
 use crate::prompts::PeriodicAnnouncementEntry;
 use crate::queue_exits::{OverflowEntry, SurveyEntry};
 use crate::text::{Named, Text};
+use crate::thresholds::ThresholdsEntry;
 
 /// The default timeout of a CRM lookup.
 const DEFAULT_LOOKUP_TIMEOUT: Millis = Millis(300);
@@ -114,6 +115,9 @@ pub struct QueueEntry {
     pub lookup_addresses: Vec<IpAddr>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub target: Option<TargetEntry>,
+    /// The service-level thresholds of chats, e-mails and messages.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub thresholds: Option<ThresholdsEntry>,
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub head_starts: BTreeMap<PriorityKey, HeadStartEntry>,
     /// How contacts are distributed among sites.
@@ -363,6 +367,7 @@ impl QueueEntry {
             pick: None,
             past_for: None,
             target: None,
+            thresholds: None,
             head_starts: BTreeMap::new(),
             site_policy: None,
             overflow: None,
@@ -398,6 +403,9 @@ impl QueueEntry {
             ring_all,
             call_back_abandoned,
             pick,
+            chat_threshold: _,
+            email_threshold: _,
+            message_threshold: _,
         } = options;
         let CallTreatment { prompts, empty, canned_replies, exits } = treatment;
         let QueueExits { mut routes, csat_prompt, nps_prompt, .. } =
@@ -449,6 +457,7 @@ impl QueueEntry {
             redial: ignores_redials.then_some(false),
             call_back_abandoned: call_back_abandoned.then_some(true),
             pick: pick.then_some(true),
+            thresholds: ThresholdsEntry::from_options(options),
             past_for: (*past_for != PastFor::default()).then_some(Named(*past_for)),
             target: Some(TargetEntry {
                 percent: target.percent,
@@ -512,6 +521,9 @@ impl QueueEntry {
                 ignores_redials: self.redial == Some(false),
                 call_back_abandoned: self.call_back_abandoned.unwrap_or_default(),
                 pick: self.pick.unwrap_or_default(),
+                chat_threshold: self.thresholds.and_then(|it| it.chat).map(|it| it.0),
+                email_threshold: self.thresholds.and_then(|it| it.email).map(|it| it.0),
+                message_threshold: self.thresholds.and_then(|it| it.message).map(|it| it.0),
                 past_for: self.past_for.map_or_else(PastFor::default, |Named(past_for)| past_for),
             },
             treatment: CallTreatment {

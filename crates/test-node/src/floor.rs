@@ -128,6 +128,11 @@ fn queue(row: QueueRow<'_>) -> api::QueueStatus {
         open: row.is_open,
         closed_until_ms: row.queue.closure.map(|closure| closure.until.0),
         opens_ms: row.opens.map(|at| at.0),
+        threshold_ms: Some(row.target.within.0),
+        most_urgent: row.most_urgent.map(|it| api::queue_status::UrgentWait {
+            wait_ms: it.wait.0,
+            threshold_ms: it.threshold.0,
+        }),
         waiting: row.waiting,
         offered: row.offered,
         connected: row.connected,

@@ -184,13 +184,13 @@ impl Visit {
     }
 }
 
-/// Returns the share of `visits` that was answered within `threshold`, and the number of visits on
-/// which that share is based. Returns `None` if that number is 0.
+/// Returns the share of `visits` that was answered within its channel's `threshold`, and the number
+/// of visits on which that share is based. Returns `None` if that number is 0.
 pub fn service_level<'a>(
     visits: impl IntoIterator<Item = &'a Visit>,
-    threshold: Millis,
+    threshold: impl Fn(Channel) -> Millis,
 ) -> Option<(f64, u32)> {
-    let results = visits.into_iter().filter_map(|visit| visit.is_in_target(threshold));
+    let results = visits.into_iter().filter_map(|it| it.is_in_target(threshold(it.demand.channel)));
     let (met, all) = results.fold((0, 0), |(met, all), is_met| (met + u32::from(is_met), all + 1));
     (all > 0).then(|| (f64::from(met) / f64::from(all), all))
 }

@@ -19,9 +19,11 @@ mod continuity;
 mod credentials;
 mod debounce;
 mod gateways;
+mod intake;
 mod links;
 mod queues;
 mod rehearsals;
+mod rescues;
 mod restores;
 mod rollback;
 mod rules;
@@ -80,7 +82,9 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
             now.extend(self.reachability_alarms(&mut misplaced, &active_alarms));
             now.extend(self.credential_alarms(&active_alarms));
             now.extend(self.rehearsal_alarms());
+            now.extend(rescues::evaluate(self.state.view().centre()));
             now.extend(self.campaign_alarms());
+            now.extend(intake::evaluate(self.state.view().centre()));
             now.extend(queues::evaluate(self.state.view().centre()));
             now.extend(self.restore_alarms(&old_node));
             now.extend(self.link_alarms(&mut failed_links, &active_alarms));
@@ -170,16 +174,17 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
             let recent = state.samples().window_of_length(board.now(), RECOVERY_WINDOW);
             let queues = board.queues_lately().into_iter().map(|lately| QueueFacts {
                 id: lately.queue.id().clone(),
-                target: lately.queue.config.target,
+                target: board.target(lately.queue, lately.queue.config.primary_channel()),
                 current: ServiceCounts::of(&rolling.queue_counters(lately.queue)),
                 recent: ServiceCounts::of(&recent.queue_counters(lately.queue)),
-                longest_wait: lately.longest_wait,
+                channel_waits: lately.channel_waits,
                 is_unserved: lately.unserved > 0,
                 is_alarm_active: false,
             });
             let queues: Vec<_> = queues.collect();
-            let expiring_calendars = board.calendars_that_end(CALENDAR_EXPIRY_WARNING);
-            (queues, expiring_calendars.into_iter().cloned().collect())
+            let expired = board.calendars_that_end(acd::time::Millis::ZERO);
+            let expiring = board.calendars_that_end(CALENDAR_EXPIRY_WARNING).into_iter();
+            (queues, expiring.map(|id| (id.clone(), expired.contains(&id))).collect())
         });
         // An error means that the node is shutting down.
         let (mut queues, expiring_calendars) = collected.await.ok()?;

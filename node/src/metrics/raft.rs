@@ -37,7 +37,7 @@ pub(super) fn write(
     page.write_gauge(
         "quorumcall_raft_quorum",
         "1 if this node leads a quorum or follows a leader that does. While it is 0, this node's \
-         contact centre metrics are frozen.",
+         contact centre metrics are absent.",
         Some(u32::from(node.is_quorum_recent(age))),
     )?;
     page.write_gauge(

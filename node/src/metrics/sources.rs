@@ -72,8 +72,11 @@ impl Collector for MetricSources {
             "Build information, including the version.",
             [("version", env!("CARGO_PKG_VERSION"))],
         )?;
-        centre::write(&mut page, node)?;
-        resilience.write(&mut page)?;
+        // Without a quorum, the replica is frozen and the centre's current state is unknown.
+        if node.has_quorum() {
+            centre::write(&mut page, node)?;
+            resilience.write(&mut page)?;
+        }
         raft::write(&mut page, node, leader_changes)?;
         peers::write(&mut page, node)?;
         disk::write(&mut page, node, log, &info.data)?;

@@ -70,7 +70,7 @@ test('only namesakes show their ids', () => {
 
 test('a drill-down keeps the period and the filters', () => {
   const url = reportOf('time=yesterday&channel=chat').drillDown('repeat', {id: 'sales'})
-  assert.equal(url, '/contacts?channel=chat&queue=sales&from=2027-01-14&to=2027-01-15&counted_as=repeat&repeat_days=3')
+  assert.equal(url, '/contacts?channel=chat&queue=sales&from=2027-01-14&to=2027-01-15&counted_as=repeat&repeat_days=7')
 })
 
 test('rare dispositions are merged into Other', () => {

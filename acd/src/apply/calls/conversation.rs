@@ -361,8 +361,8 @@ impl Centre {
         let config = &self.queues.get(queue).config;
         let (now, answered) = (self.clocks.now, self.event_time(slot));
         let waited = answered.since(contact.entered_queue);
-        let (deadline, target) =
-            (self.attended_time_after(config.handle_max), config.target.within);
+        let deadline = self.attended_time_after(config.handle_max);
+        let target = self.queues.get(queue).target(contact.channel, self.feature_level).within;
         let was_called =
             self.supports_level(level::CALLBACK_RETRIES) && contact.channel == Channel::Callback;
         let contact = self.contacts.get_mut(slot);

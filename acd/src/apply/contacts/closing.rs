@@ -76,9 +76,10 @@ impl Centre {
         let (mut record, input) = self.build_record(contact, outcome, ended, wrap_up);
         record.conversation = conversation;
         if self.supports_level(level::INTERVAL_STATISTICS) {
-            let target = |queue: &QueueId| service_target(&self.queues, queue);
+            let (channel, level) = (record.channel, self.feature_level);
+            let target = |queue: &QueueId| service_target(&self.queues, queue, channel, level);
             record.targets = if record.was_in_one_queue() {
-                Vec::from([self.queues.get(last_queue).config.target])
+                Vec::from([self.queues.get(last_queue).target(channel, level)])
             } else {
                 record.queues().into_iter().map(target).collect()
             };
@@ -200,7 +201,7 @@ impl Centre {
     pub(crate) fn close_unanswered(&mut self, slot: Slot<Contact>, outcome: Outcome) {
         let contact = self.contacts.get(slot);
         let (queue, site) = (contact.queue, contact.site);
-        let target = self.queues.get(queue).config.target;
+        let target = self.queues.get(queue).target(contact.channel, self.feature_level);
         let waited = self.event_time(slot).since(contact.entered_queue);
         let knows_closed = self.supports_level(level::CLOSED_QUEUE_ACCOUNTING);
         let (now, settings) = (self.clocks.now, &self.settings);

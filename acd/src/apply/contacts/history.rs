@@ -88,7 +88,8 @@ impl Centre {
             moments,
             targets: Vec::new(),
         };
-        let target = |queue: &QueueId| service_target(&self.queues, queue);
+        let (channel, level) = (chunk.channel, self.feature_level);
+        let target = |queue: &QueueId| service_target(&self.queues, queue, channel, level);
         chunk.targets = chunk.queues().into_iter().map(target).collect();
         Arc::make_mut(&mut self.stats).add_chunk_with(&chunk, self.clocks.now, self.feature_level);
         let contact = self.contacts.get_mut(slot);
@@ -98,7 +99,13 @@ impl Centre {
     }
 }
 
-/// Returns a queue's service level target, or no target if the queue was deleted.
-pub(crate) fn service_target(queues: &Table<Queue>, queue: &QueueId) -> ServiceTarget {
-    queues.by_key(queue.as_str()).map_or(ServiceTarget::NONE, |queue| queue.config.target)
+/// Returns a queue's service level target for `channel`, or no target if the queue was deleted.
+pub(crate) fn service_target(
+    queues: &Table<Queue>,
+    queue: &QueueId,
+    channel: crate::channel::Channel,
+    feature_level: u32,
+) -> ServiceTarget {
+    let queue = queues.by_key(queue.as_str());
+    queue.map_or(ServiceTarget::NONE, |queue| queue.target(channel, feature_level))
 }

@@ -140,8 +140,10 @@ impl Centre {
     pub(crate) fn emit_island_record(&mut self, mut record: Box<ContactRecord>) {
         (record.talk, record.hold) =
             (time_in(CallPhase::Talking, &record), time_in(CallPhase::Held, &record));
+        let (channel, level) = (record.channel, self.feature_level);
+        let queues = record.queues().into_iter();
         record.targets =
-            record.queues().into_iter().map(|it| service_target(&self.queues, it)).collect();
+            queues.map(|it| service_target(&self.queues, it, channel, level)).collect();
         Arc::make_mut(&mut self.stats).add_earlier_contact(&record, self.feature_level);
         let contact = record.contact.clone();
         self.events.push(Event::Contact { contact, what: ContactEvent::Closed(record) });

@@ -109,6 +109,8 @@ texts! {
          reconnects";
     /// Alarm text shown at a site that is partitioned from the cluster and in island mode.
     island(site) = "site {site} is partitioned and in island mode: it serves local callers only";
+    /// Alarm text for a lost site whose waiting and talking callers can still be rescued.
+    callers_interrupted(site) = "callers at {site} may have been disconnected: call them back if the site is down";
     /// Alarm text for a site that is unreachable but not yet declared lost.
     site_silent(site) = "all nodes at {site} are unreachable: no contacts are routed there";
     /// Alarm text for a failed link between two sites that both reach the leader.
@@ -133,6 +135,8 @@ texts! {
     drain_expired(site) = "site {site} was unhealthy when its drain expired and remains out of service";
     /// Alarm text for a holder that has quarantined recordings, or cannot read their directory.
     recordings_damaged(node, site) = "node {node} at {site} has damaged or unreadable recordings";
+    /// Alarm text for a node on which the contacts' files take most of their budget.
+    files_filling(node, site) = "the contacts' files take over 80 % of their disk budget on node {node} at {site}";
     /// Alarm text for a holder whose volume is full, or forecast to be full soon.
     recordings_filling(node, site) = "the recordings volume of node {node} at {site} is full or will be within days";
     /// Alarm text for a node whose disk is nearly full.
@@ -207,6 +211,14 @@ texts! {
     inbox_receive_failing(inbox, why) = "inbox {inbox} cannot receive messages: {why}";
     /// Alarm text for an inbox whose replies cannot be delivered.
     inbox_send_failing(inbox, why) = "inbox {inbox} cannot send replies: {why}";
+    /// A mailbox's rule names a queue that cannot take its mail.
+    inbox_rule_queue(inbox, queue) = "inbox {inbox} uses its own queue, because queue {queue} of a rule is missing or rejects the mail";
+    /// A mailbox's rule names a skill that cannot be required.
+    inbox_rule_skill(inbox, skill) = "inbox {inbox} uses its own queue, because skill {skill} of a rule is missing or cannot be required";
+    /// A new mailbox has unread mail whose import nobody has accepted or declined.
+    inbox_import_offered(inbox) = "inbox {inbox} has unread mail from before it was added: import or skip it";
+    /// A webhook's rejected events await a replay.
+    webhook_rejected(webhook) = "webhook {webhook} rejected events, which can be replayed";
     /// Due conversations cannot return to their queues.
     conversations_overdue() = "pending conversations are due, but cannot return to their queues";
     /// A queue's exit leads nowhere.
@@ -227,6 +239,8 @@ texts! {
     no_spare_city(site) = "losing site {site} would break quorum: more voters are needed at other sites";
     /// Alarm text for a calendar whose opening hours run out soon.
     calendar_ends(calendar) = "calendar {calendar} expires soon; its queues will then be treated as open";
+    /// Alarm text for a calendar whose opening hours have run out.
+    calendar_expired(calendar) = "calendar {calendar} has expired; its queues are treated as open";
     /// Alarm text for a calendar that is no longer extended automatically and will run out.
     calendar_outdated(calendar) = "calendar {calendar} was changed without its recurrence rules and will expire";
     /// Alarm text for a list of reporting days that runs out soon.

@@ -63,7 +63,7 @@ impl Centre {
         let queue = self.queues.find(&campaign.settings.queue)?;
         // Past the end of its calendar, a queue admits callers, but its hours are unknown.
         let calendar = self.queue_calendar(self.queues.get(queue));
-        let has_expired = self.supports_level(level::CAMPAIGN_SAFEGUARDS)
+        let has_expired = self.supports_level(level::CALENDAR_EXPIRY)
             && calendar.is_some_and(|it| it.covers_until <= now);
         (self.next_opening(queue, now) <= now && !has_expired).then_some(queue)
     }

@@ -49,12 +49,15 @@ impl Centre {
         };
         let ContactRecord { arrived, channel, ref queue, ref way, .. } = *record;
         let last_counted_answer = copy.and_then(|copy| copy.answered);
-        MergedHistory { arrived, channel, queue, events: way, last_counted_answer }
-            .count(drill, &self.queues);
+        MergedHistory { arrived, channel, queue, events: way, last_counted_answer }.count(
+            drill,
+            &self.queues,
+            self.feature_level,
+        );
         let is_inbound = channel != Channel::Outgoing || record.transfers > 0;
         if is_inbound && record.agent.is_none() {
             let waited = record.closed.since(record.entered_queue);
-            let target = service_target(&self.queues, queue);
+            let target = service_target(&self.queues, queue, channel, self.feature_level);
             count_in_phase(drill, record.closed, |counters| {
                 counters.count_unanswered_close(record.outcome, waited, target);
                 counters.count_if_queue_closed(record.outcome);
@@ -83,7 +86,7 @@ impl Centre {
             events: contact.way.entries(),
             last_counted_answer: copy.and_then(|copy| copy.answered),
         };
-        history.count(drill, &self.queues);
+        history.count(drill, &self.queues, self.feature_level);
         // It will count as resumed when its connector claims it.
         let is_stranded = |contact: &Contact| matches!(contact.stage, Stage::Stranded { .. });
         if is_stranded(contact) && !copy.is_some_and(is_stranded) {
@@ -94,7 +97,7 @@ impl Centre {
 
 impl MergedHistory<'_> {
     /// Adds the contact's waits that ended with an answer or an overflow to the drill's counters.
-    fn count(&self, drill: &mut Drill, queues: &Table<Queue>) {
+    fn count(&self, drill: &mut Drill, queues: &Table<Queue>, feature_level: u32) {
         let (mut queue, mut entered) = (self.queue, self.arrived);
         // An outgoing call waits only after a transfer.
         let mut is_inbound = self.channel != Channel::Outgoing;
@@ -122,7 +125,7 @@ impl MergedHistory<'_> {
                 HistoryEvent::Plain(SimpleEvent::Connected)
                     if is_inbound && Some(at) > self.last_counted_answer =>
                 {
-                    let target = service_target(queues, queue).within;
+                    let target = service_target(queues, queue, self.channel, feature_level).within;
                     count_in_phase(drill, at, |counters| counters.count_answered(waited, target));
                 }
                 _ => {}

@@ -22,6 +22,9 @@ use crate::time::LogTime;
 /// The time from a gateway's last heartbeat until the leader has reported its silence, at most.
 const GATEWAY_DETECTION_MS: u64 = 40_000;
 
+/// The time that a connector needs, once it is back, to report the calls of its outage.
+const CATCH_UP_MS: u64 = 10_000;
+
 /// The site and principal of a connector or gateway.
 type IngressKey<'a> = (&'a str, &'a str);
 
@@ -93,6 +96,20 @@ impl Centre {
                 .then_some(IncidentCommand::UpdateIngress { site, principal, pbx_since })
         });
         commands.collect()
+    }
+
+    /// Returns the start of the earliest connector outage whose calls may still be unreported at
+    /// `now`. Excludes lost sites, whose completeness depends on their islands.
+    pub fn connector_outage_since(&self, now: LogTime) -> Option<LogTime> {
+        let incidents = &self.features.incidents;
+        let outages = incidents.ingress_outages().chain(&incidents.detached).filter(|outage| {
+            let site = SiteId::new(&outage.site).ok().and_then(|id| self.site(&id));
+            !outage.gateway_only
+                && !outage.withdrawn
+                && outage.until_ms.is_none_or(|until| now.0 < until.saturating_add(CATCH_UP_MS))
+                && site.is_some_and(|site| site.state != SiteState::Lost)
+        });
+        outages.map(|outage| LogTime(outage.from_ms)).min()
     }
 
     /// Returns whether a site is drained, drilled or deleted, so that its ingresses may be down.

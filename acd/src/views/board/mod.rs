@@ -19,6 +19,7 @@ mod queues;
 mod sites;
 mod thresholds;
 mod unserved;
+mod urgent_wait;
 
 use alloc::collections::BTreeMap;
 use alloc::string::String;
@@ -48,6 +49,7 @@ pub use thresholds::ActivityBaseline;
 pub use history_visibility::PastVisibility;
 pub use queues::{QueueRow, RecentQueueStats};
 pub use sites::SiteRow;
+pub use urgent_wait::UrgentWait;
 
 released_names!(board);
 

@@ -4,8 +4,9 @@ use alloc::collections::BTreeMap;
 use alloc::vec;
 use alloc::vec::Vec;
 
-use super::{AgentStateCounts, Board};
+use super::{AgentStateCounts, Board, UrgentWait};
 use crate::agent::Presence;
+use crate::config::ServiceTarget;
 use crate::contact::{Contact, QueuePosition, Stage};
 use crate::ids::{CalendarId, QueueId};
 use crate::metrics::{Block, OutgoingCounters, QueueCounters};
@@ -37,6 +38,10 @@ pub struct QueueRow<'a> {
     /// The longest time that a contact now waiting has spent in the queue, or `None` if no contact
     /// is waiting.
     pub oldest_wait: Option<Millis>,
+    /// The wait that is longest relative to its threshold, or `None` if no contact is waiting.
+    pub most_urgent: Option<UrgentWait>,
+    /// The service-level target of the queue's primary channel.
+    pub target: ServiceTarget,
     /// The number of agents who serve the queue, by state.
     pub agents: AgentStateCounts,
     /// The queue's counters for the current interval, the previous interval and the day.
@@ -63,6 +68,8 @@ pub struct RecentQueueStats<'a> {
     /// The longest time that a contact now waiting has spent in the queue, or `None` if no contact
     /// is waiting.
     pub longest_wait: Option<Millis>,
+    /// The longest wait of each channel with waiting contacts.
+    pub channel_waits: Vec<UrgentWait>,
     /// The number of customers waiting in the queue whom no agent on duty can take now or within a
     /// minute.
     pub unserved: u32,
@@ -76,6 +83,7 @@ struct QueueAccumulator {
     connected: u32,
     stranded: u32,
     oldest_wait: Option<Millis>,
+    most_urgent: Option<UrgentWait>,
     /// The position and wait of the contact at the head of the queue.
     head: Option<(QueuePosition, Millis)>,
     agents: AgentStateCounts,
@@ -84,11 +92,14 @@ struct QueueAccumulator {
 }
 
 impl QueueAccumulator {
-    fn add(&mut self, contact: &Contact, waited: Millis) {
+    fn add(&mut self, contact: &Contact, board: &Board) {
         match contact.stage {
             Stage::Scheduled { .. } => {}
             Stage::Queued => {
+                let urgent = board.wait_of(contact);
+                let waited = urgent.wait;
                 self.waiting += 1;
+                self.most_urgent = Some(urgent.or_more_urgent(self.most_urgent));
                 self.oldest_wait = self.oldest_wait.max(Some(waited));
                 if self.head.is_none_or(|(earliest, _)| contact.place() < earliest) {
                     self.head = Some((contact.place(), waited));
@@ -112,7 +123,7 @@ impl Board {
         let by_id: BTreeMap<_, _> =
             self.queues.slots().map(|slot| (self.queue(slot).id(), slot)).collect();
         for contact in self.customers() {
-            counts[contact.queue.index()].add(contact, self.now.since(contact.entered_queue));
+            counts[contact.queue.index()].add(contact, self);
         }
         for agent in self.agents() {
             let in_service = agent.is_in_service(&self.sites);
@@ -149,10 +160,11 @@ impl Board {
     /// twice.
     #[doc(alias = "recent_queue_stats")]
     pub fn queues_lately(&self) -> Vec<RecentQueueStats<'_>> {
-        let mut longest: Vec<Option<Millis>> = vec![None; self.queues.slots_max()];
+        let mut longest = vec![BTreeMap::new(); self.queues.slots_max()];
         for contact in self.customers().filter(|contact| contact.stage == Stage::Queued) {
-            let longest = &mut longest[contact.queue.index()];
-            *longest = (*longest).max(Some(self.now.since(contact.entered_queue)));
+            let wait = self.wait_of(contact);
+            let longest = longest[contact.queue.index()].entry(contact.channel).or_insert(wait);
+            longest.wait = longest.wait.max(wait.wait);
         }
         let unserved = self.unserved(None);
         let lately = self.queues.slots().map(|slot| {
@@ -160,9 +172,11 @@ impl Board {
             let metrics = queue.metrics.at(self.now, &self.settings);
             let mut counted = metrics.previous;
             counted.merge(&metrics.interval);
-            let (longest_wait, unserved) = (longest[slot.index()], unserved[slot.index()]);
+            let channel_waits: Vec<UrgentWait> = longest[slot.index()].values().copied().collect();
+            let longest_wait = channel_waits.iter().map(|it| it.wait).max();
+            let (today, unserved) = (metrics.today, unserved[slot.index()]);
             let now = QueueCounters::lately(&metrics.interval, &metrics.previous);
-            RecentQueueStats { queue, counted, now, today: metrics.today, longest_wait, unserved }
+            RecentQueueStats { queue, counted, now, today, longest_wait, channel_waits, unserved }
         });
         lately.collect()
     }
@@ -190,6 +204,7 @@ impl Board {
             connected,
             stranded,
             oldest_wait,
+            most_urgent,
             head,
             agents,
             ready,
@@ -210,6 +225,8 @@ impl Board {
             connected,
             stranded,
             unserved: 0,
+            most_urgent,
+            target: self.target(queue, queue.config.primary_channel()),
             oldest_wait,
             agents,
             metrics,

@@ -22,7 +22,8 @@ impl Model {
         let config = self.queues[&contact.queue].config.clone();
         let waited = now.since(contact.entered_queue);
         let deadline = Some(self.attended_in(config.handle_max));
-        let add = |c: &mut QueueCounters| count_answered(c, waited, config.target.within);
+        let target = self.queues[&contact.queue].target(contact.channel, self.feature_level);
+        let add = |c: &mut QueueCounters| count_answered(c, waited, target.within);
         if self.is_customer(id) {
             self.count_queue(&contact.queue, add);
             self.count_site(&with.site, add);

@@ -103,7 +103,9 @@ impl Model {
             // A deleted queue gets a target that cannot be met.
             let (within, short_abandon) = (Millis::ZERO, Millis::ZERO);
             let gone = ServiceTarget { percent: 1, within, short_abandon };
-            let target = |id: &QueueId| self.queues.get(id).map_or(gone, |q| q.config.target);
+            let (channel, level) = (record.channel, self.feature_level);
+            let target =
+                |id: &QueueId| self.queues.get(id).map_or(gone, |q| q.target(channel, level));
             record.targets = record.queues().into_iter().map(target).collect();
         }
         self.emit_contact_event(id, ContactEvent::Closed(Box::new(record)));
@@ -126,7 +128,7 @@ impl Model {
     pub fn close_unanswered(&mut self, id: &ContactId, outcome: Ending) {
         let contact = self.c(id);
         let (queue, site) = (contact.queue.clone(), contact.site.clone());
-        let target = self.queues[&queue].config.target;
+        let target = self.queues[&queue].target(contact.channel, self.feature_level);
         let waited = self.now.since(contact.entered_queue);
         let knows_closed = self.feature_level >= 4;
         let add = |c: &mut QueueCounters| match outcome {

@@ -36,6 +36,7 @@ mod relocation;
 mod revocation;
 mod sites;
 mod streams;
+mod targets;
 mod time;
 mod timetables;
 mod transfers;

@@ -2,6 +2,7 @@
 
 mod board;
 mod census;
+mod channel_targets;
 mod impact;
 mod metrics;
 mod previews;

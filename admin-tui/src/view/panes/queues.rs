@@ -137,7 +137,8 @@ pub(in crate::view) fn note(
     let mut forms = (1..=contacts::REASONS_MAX).rev().map(describe);
     let text =
         forms.find(|text| cells(&label) + cells(text) <= width).unwrap_or_else(|| describe(1));
-    let tone = wait_tone(queue.oldest_wait_ms.unwrap_or(0), queue.target.within_ms);
+    let (wait_ms, threshold_ms) = queue.most_urgent_wait();
+    let tone = wait_tone(wait_ms, threshold_ms);
     let note = rich(label, Tone::Dim)
         .and(text, if tone.is_problem() { Tone::Warning } else { Tone::Plain });
     let best =

@@ -103,8 +103,8 @@ pub(crate) fn worst<'a>(model: &Model, dashboard: &'a Dashboard) -> Option<&'a Q
     let queues = worst_first(model, dashboard);
     let is_troubled = |queue: &&&Queue| {
         let has_problem = model.queue_problems.problem_for(dashboard, queue) != QueueProblem::None;
-        queue.total_waiting() > 0
-            && (has_problem || queue.oldest_wait_ms > Some(queue.target.within_ms))
+        let (wait_ms, threshold_ms) = queue.most_urgent_wait();
+        queue.total_waiting() > 0 && (has_problem || wait_ms > threshold_ms)
     };
     queues.iter().find(is_troubled).or(queues.first()).copied()
 }
@@ -165,10 +165,11 @@ pub(crate) fn waiting_cell<'a>(queue: &Queue, scale: u32) -> Cell<'a> {
 }
 
 pub(crate) fn longest_cell<'a>(model: &Model, queue: &Queue) -> Cell<'a> {
+    let (urgent_ms, threshold_ms) = queue.most_urgent_wait();
     match queue.oldest_wait_ms {
         Some(wait) => styled_cell(
             elapsed_text(model, wait / 1_000 * 1_000),
-            wait_tone(wait, queue.target.within_ms),
+            wait_tone(urgent_ms, threshold_ms),
         ),
         None => styled_cell(NO_VALUE, Tone::Dim),
     }

@@ -7,13 +7,14 @@ use std::path::Path;
 use acd::config::PhoneName;
 use acd::ids::SiteId;
 use acd::limits::{
-    DURATION_MAX, LABEL_BYTES_MAX, QUEUE_LENGTH_MAX, QUEUES_PER_AGENT_MAX, RING_ALL_MAX,
+    DURATION_MAX, LABEL_BYTES_MAX, QUEUE_LENGTH_MAX, QUEUES_PER_AGENT_MAX, RECORDINGS_KEPT_MAX,
+    RING_ALL_MAX,
 };
 use acd::text::Label;
 use acd::time::Millis;
 use centre_file::{
     AgentEntry, CentreFile, CentreFileError, Duration, Named, Parsed, PhoneEntry, QueueEntry,
-    SiteEntry, TargetEntry, Text,
+    RecordingEntry, SiteEntry, TargetEntry, Text,
 };
 
 use super::asterisk::{Agent, Asterisk, Queue, is_false, is_true};
@@ -41,6 +42,9 @@ const MAPPED_SETTINGS: &[&str] = &[
     "music",
     "musicclass",
     "musiconhold",
+    "monitor-format",
+    "monitor-join",
+    "monitor-type",
     "periodic-announce",
     "periodic-announce-frequency",
 ];
@@ -91,7 +95,36 @@ const UNMAPPED_SETTINGS: &[UnmappedSettings] = &[
     UnmappedSettings {
         settings: &["context"],
         equivalent_values: &["no"],
-        explanation: "in Quorumcall, the ingress handles DTMF input",
+        explanation: "not imported; the queue's `keys` send waiting callers to a flow or voicemail",
+    },
+    UnmappedSettings {
+        settings: &["defaultrule"],
+        equivalent_values: &["no"],
+        explanation: "not imported; `[[queue.step]]` widens the set of agents as a caller waits",
+    },
+    UnmappedSettings {
+        settings: &["autopausebusy", "autopausedelay", "autopauseunavail"],
+        equivalent_values: &["no"],
+        explanation: "not imported; `ring_again` decides whether agents stay ready after a missed call",
+    },
+    UnmappedSettings {
+        settings: &["timeoutpriority", "timeoutrestart"],
+        equivalent_values: &["no", "app"],
+        explanation: "not imported; `offer_timeout` limits each offer, and `wait_max` the wait",
+    },
+    UnmappedSettings {
+        settings: &[
+            "periodic-announce-*",
+            "random-periodic-announce",
+            "relative-periodic-announce",
+        ],
+        equivalent_values: &["no"],
+        explanation: "not imported; `periodic_announcement` repeats one prompt at a fixed interval",
+    },
+    UnmappedSettings {
+        settings: &["membergosub", "membermacro"],
+        equivalent_values: &["no"],
+        explanation: "not imported; see `card_url` for screen pops, and `[[webhook]]` for events",
     },
     UnmappedSettings {
         settings: &["persistentmembers"],
@@ -254,7 +287,10 @@ impl TomlWriter {
         let target = TargetEntry { percent: 80, within: seconds(within), short_abandon: None };
         let (name, name_comment) = queue_name(queue);
         let (empty, empty_comment) = empty_rule(queue).unzip();
+        let is_recorded = queue.settings.get("monitor-format").is_some_and(|it| !it.is_empty());
+        let recording = RecordingEntry { share: 100, keep: Duration(RECORDINGS_KEPT_MAX) };
         let entry = QueueEntry {
+            recording: is_recorded.then_some(recording),
             ring_all: queue.rings_all().then_some(RING_ALL_MAX),
             empty,
             ring_again: (!queue.has_autopause()).then_some(true),
@@ -279,6 +315,7 @@ impl TomlWriter {
                 ("empty", empty_comment.unwrap_or_default()),
                 ("ring_again", "autopause is off: agents stay ready after a missed call".into()),
                 ("percent", "Asterisk has no target percentage".into()),
+                ("keep", "Asterisk never deletes recordings: set your retention period".into()),
             ],
         )?;
         // These keys belong to the queue's own table, so they must precede its target.

@@ -76,7 +76,8 @@ pub(crate) struct Queue {
     with_agents: u32,
     longest_wait_ms: Option<u64>,
     expected_wait_ms: Option<u64>,
-    /// Service-level target: the share of contacts to answer within a threshold.
+    /// Service-level target: the share of contacts to answer within a threshold. The threshold is
+    /// that of the queue's first channel among voice, callback, chat, message and e-mail.
     target: Option<Target>,
     /// Answered within target / offered, over the last 15 minutes; null if no wait ended in them.
     service_level: Option<f64>,
@@ -207,7 +208,10 @@ pub(crate) fn queue(queue: &api::QueueStatus) -> Queue {
         with_agents: queue.connected,
         longest_wait_ms: queue.oldest_wait_ms,
         expected_wait_ms: queue.expected_head_of_line_ms,
-        target: config.target.map(Into::into),
+        target: config.target.map(|target| Target {
+            percent: target.percent,
+            within_ms: queue.threshold_ms.unwrap_or(target.within_ms),
+        }),
         service_level: match &queue.rolling {
             Some(rolling) => rolling.counters.clone().and_then(service_level),
             None => queue.metrics.as_ref().and_then(combined_service_level),

@@ -103,6 +103,7 @@ async fn list_own_queues(context: RequestContext) -> Result<Response<Body>, Prob
     let queues = queues.into_iter().map(|queue| {
         let mut shown = queue_json(&queue.status.unwrap_or_default());
         shown["target_ms"] = json!(queue.target_ms);
+        shown["urgent_wait_ms"] = json!(queue.urgent_wait_ms);
         shown
     });
     Ok(ok(&json!({ "queues": queues.collect::<Vec<_>>() })))
@@ -268,6 +269,7 @@ fn past_contact_json(past: &Past) -> Value {
         "waited_ms": past.waited_ms,
         "contact": past.contact,
         "messages": past.messages,
+        "voicemail": past.is_voicemail,
     })
 }
 
@@ -350,6 +352,7 @@ mod tests {
         let past = json!({
             "arrived_at": long_ago, "channel": "unspecified", "queue": "", "outcome": "unspecified",
             "agent": null, "disposition": null, "notes": "", "waited_ms": 0, "contact": "",
+            "voicemail": false,
             "messages": 0,
         });
         let expected = json!({

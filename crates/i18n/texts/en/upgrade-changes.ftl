@@ -10,5 +10,11 @@ upgrade-change-hot-desking = Logging in at another person's phone needs a PIN. A
 upgrade-change-sign-in = Single sign-on binds each account to its identity at the provider, and only the newest invitation works.
 upgrade-change-join-tokens = Deleting a site revokes its join tokens, and a new single-use token ends with its issuer's access.
 upgrade-change-call-privacy = A recording's pause applies to the next agent, a mute lasts through a hold, and keypad digits are not stored.
+upgrade-change-channel-targets = The service-level threshold becomes 24 hours for e-mail, and 4 hours for messages and voicemail. Queues without calls and chats keep a threshold that you changed.
+upgrade-change-contact-files = Voicemails, screenshots and agents' files are kept as long as their contact's record, and the handling timeout requeues a voicemail.
+upgrade-change-rescue = Callers who were lost with their PBX are called back automatically, unless their site has rescue_after = "never".
+upgrade-change-island-mode = If no site has island mode, it is enabled at the sites of `quorumcall serve`.
 upgrade-change-lookups = CRM lookups are signed.
 upgrade-change-agents-work = Script answers are accepted for five minutes after wrap-up, and an erasure keeps the attachments of drafts to other customers.
+upgrade-change-waiting-chats = A chat waits for an agent even if its visitor leaves or wait_max expires, and replies are e-mailed to a visitor who left an address. A parked conversation waits up to 8 hours for its busy owner.
+upgrade-change-blocks = A new block of a web form's mail applies only to its author. Existing blocks still cover the whole sender.

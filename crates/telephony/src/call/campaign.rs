@@ -284,6 +284,8 @@ impl Call {
         };
         self.campaign.line = Some(LineStage::Detecting);
         if self.campaign.dialling.as_ref().is_some_and(|it| it.detects_machines) {
+            // Behind NAT, the carrier's audio arrives only after Asterisk has sent some.
+            self.request(Request::send_silence(&line));
             let snoop = format!("qc-amd-{}-in", self.contact);
             self.request(Request::spy(
                 &line,
@@ -341,6 +343,9 @@ impl Call {
         if self.campaign.line == Some(LineStage::Answered) {
             self.campaign.line = Some(LineStage::Bridging);
             self.set_time_limit(UNATTENDED_TALK_MAX);
+            if self.campaign.dialling.as_ref().is_some_and(|it| it.detects_machines) {
+                self.request(Request::stop_silence(channel));
+            }
             self.request(Request::set_variable(channel, "QC_CONTACT", &self.contact));
         }
     }

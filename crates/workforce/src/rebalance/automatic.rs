@@ -223,7 +223,7 @@ fn assessed(situation: &Situation<'_>, done: &AutomaticMove) -> AutomaticMove {
             let visits = situation.visits.iter();
             let visits =
                 visits.filter(|it| it.demand.queue == queue.id && period.contains(&it.arrived.0));
-            Some(per_mille(service_level(visits, queue.target.within)?.0))
+            Some(per_mille(service_level(visits, |it| situation.model.threshold(queue, it))?.0))
         });
     }
     done

@@ -29,8 +29,8 @@ impl Situation<'_> {
         let (config, state) = (&self.model.queues[needy], &self.queues[needy]);
         let queue = || config.id.clone();
         // The backlog should clear within half the horizon, or half a longer threshold.
-        let backlog =
-            state.backlog_work_s() * 2_000.0 / self.horizon.max(config.target.within).0 as f64;
+        let backlog = state.backlog_work_s() * 2_000.0
+            / self.horizon.max(self.model.primary_threshold(config)).0 as f64;
         let shortfall = (state.required - state.allocated + backlog).ceil().max(1.0) as usize;
 
         let mut actions = Vec::new();

@@ -90,7 +90,8 @@ impl PendingPrediction {
         let visits = situation.visits.iter();
         let visits =
             visits.filter(|it| it.demand.queue == config.id && (start..end).contains(&it.arrived));
-        let (measured, contacts) = service_level(visits.clone(), config.target.within)?;
+        let (measured, contacts) =
+            service_level(visits.clone(), |it| situation.model.threshold(config, it))?;
         let expected = self.load.traffic.rate * end.since(start).0 as f64 / 1_000.0;
         let rate_error = (visits.count() as f64 / expected).ln();
         let is_covered = 4 * start.since(self.made).0 <= self.horizon.0;

@@ -152,7 +152,7 @@ impl<'a> Predictor<'a> {
         varies_load: bool,
     ) -> Result<Self, Rejection> {
         let Situation { now, horizon, model, .. } = situation;
-        let threshold = model.queues.iter().map(|queue| queue.target.within).max();
+        let threshold = model.queues.iter().map(|queue| model.primary_threshold(queue)).max();
         let end = now.plus(*horizon).plus(threshold.unwrap_or_default().min(RUN_OUT_MAX));
         let draw = |draws: Draws| {
             // Each queue meets each stratum of its load error once.
@@ -262,7 +262,6 @@ impl<'a> Predictor<'a> {
     /// threshold is projected from its position and the queue's throughput.
     fn tally(&self, queue: usize, mut visits: Vec<&Visit>) -> [Tally; PARTS] {
         let Situation { now, horizon, model, queues, .. } = self.situation;
-        let threshold = model.queues[queue].target.within;
         // Idle agents take a backlog's first contacts at once, which is no sustained throughput.
         let settled = now.plus(Millis(horizon.0 / PARTS as u64));
         let answers = visits.iter().filter(|visit| {
@@ -276,6 +275,7 @@ impl<'a> Predictor<'a> {
         let mut tallies = [(0, 0); PARTS];
         visits.sort_by_key(|visit| visit.arrived);
         for visit in visits {
+            let threshold = model.threshold(&model.queues[queue], visit.demand.channel);
             position += u32::from(visit.end == VisitEnd::Waiting);
             let part = (visit.arrived.since(*now).0 * PARTS as u64 / horizon.0) as usize;
             // The backlog of deferred work counts while it can still meet the threshold.

@@ -172,8 +172,9 @@ impl<'a> Situation<'a> {
                 rate: if row.is_open { rate.per_second } else { 0.0 },
                 handle_s: behaviour.handle_s() + behaviour.ring_s(),
                 patience_s: behaviour.patience.mean_s(),
-                threshold_s: (config.target.within.0 as f64 / 1_000.0 - behaviour.ring_s())
-                    .max(0.0),
+                threshold_s: (self.model.primary_threshold(config).0 as f64 / 1_000.0
+                    - behaviour.ring_s())
+                .max(0.0),
             };
             let target = f64::from(config.target.percent) / 100.0;
             let concurrency = concurrency(config, self.model.agents.iter());
@@ -213,23 +214,26 @@ impl<'a> Situation<'a> {
         for contact in board.customers().filter(|it| it.stage.is_waiting() && it.stage.is_in_line())
         {
             if let Some(at) = self.model.position(board.queue(contact.queue).id()) {
-                waits[at].push(self.now.since(contact.entered_queue));
+                waits[at].push(board.wait_of(contact));
             }
         }
         let by_queue = by_queue(&self.visits);
         for ((queue, config), waits) in self.queues.iter_mut().zip(&self.model.queues).zip(waits) {
-            let threshold = config.target.within;
+            let threshold = self.model.primary_threshold(config);
             let level = |period: Millis| {
                 let visits = by_queue.get(&config.id).into_iter().flatten().copied();
-                service_level(visits.filter(|it| self.now.since(it.arrived) <= period), threshold)
+                let visits = visits.filter(|it| self.now.since(it.arrived) <= period);
+                service_level(visits, |channel| self.model.threshold(config, channel))
             };
             (queue.measured, queue.queued) = (level(self.horizon), waits.len());
             let mut levels = [queue.measured, level(LOOKBACK)].into_iter().flatten();
             let is_below_target = levels.any(|(level, _)| level < queue.load.target);
-            let overdue =
-                |delay: Millis| waits.iter().filter(|wait| wait.0 > threshold.0 + delay.0).count();
+            let overdue = |delay: Millis| {
+                waits.iter().filter(|it| it.wait.0 > it.threshold.0 + delay.0).count()
+            };
+            let urgent = waits.iter().filter(|it| it.threshold <= self.horizon).count();
             let is_long = threshold <= self.horizon
-                && waits.len() as f64 >= BACKLOG_LENGTH_FACTOR * (queue.members as f64).sqrt();
+                && urgent as f64 >= BACKLOG_LENGTH_FACTOR * (queue.members as f64).sqrt();
             queue.has_backlog = queue.is_open
                 && (waits.len() >= BACKLOG_QUEUED_MIN && (is_below_target || is_long)
                     || overdue(Millis::ZERO) >= BACKLOG_OVERDUE_MIN

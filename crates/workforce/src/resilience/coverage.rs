@@ -59,6 +59,7 @@ impl Coverage {
             queues: queues.collect(),
             agents: agents.cloned().collect(),
             skills: model.skills.clone(),
+            thresholds: model.thresholds.clone(),
         };
         let (sandbox, probes) = (Sandbox::new(&model)?, probes(&model)?);
         let mut coverage = Self { agents: model.agents, sandbox, probes };

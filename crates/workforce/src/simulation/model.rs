@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use acd::Centre;
 use acd::agent::{Agent, Presence};
 use acd::board::Board;
+use acd::channel::Channel;
 use acd::command::{ClusterCommand, Command, ConfigCommand, SiteCommand, Submission};
 use acd::config::{AgentConfig, Overflow, QueueConfig, SiteConfig};
 use acd::ids::{NodeId, PrincipalId, QueueId, SiteId, SkillId};
@@ -25,14 +26,22 @@ pub struct Model {
     pub agents: Vec<AgentConfig>,
     /// Skills that contacts may require, besides those that agents and queues name.
     pub skills: BTreeSet<SkillId>,
+    /// The service-level thresholds by queue and channel. The default is the queue's own target.
+    pub thresholds: BTreeMap<QueueId, BTreeMap<Channel, Millis>>,
 }
 
 impl Model {
     /// Returns the centre's configuration, without temporary moves.
     pub fn of(board: &Board) -> Self {
+        let rows = board.queue_rows(None);
+        let thresholds = rows.iter().map(|row| {
+            let thresholds = Channel::ALL.map(|it| (it, board.target(row.queue, it).within));
+            (row.queue.id().clone(), BTreeMap::from(thresholds))
+        });
         let mut model = Self {
             sites: board.site_rows().iter().map(|row| row.site.id().clone()).collect(),
-            queues: board.queue_rows(None).iter().map(|row| (*row.queue.config).clone()).collect(),
+            queues: rows.iter().map(|row| (*row.queue.config).clone()).collect(),
+            thresholds: thresholds.collect(),
             agents: board.agents().map(|agent| agent.config.to_config()).collect(),
             skills: BTreeSet::new(),
         };
@@ -42,6 +51,17 @@ impl Model {
         let required = board.contacts().flat_map(|contact| contact.requirements.iter());
         model.skills.extend(required.map(|requirement| requirement.skill.clone()));
         model
+    }
+
+    /// Returns the service-level threshold of `queue` for contacts on `channel`.
+    pub fn threshold(&self, queue: &QueueConfig, channel: Channel) -> Millis {
+        let threshold = self.thresholds.get(&queue.id).and_then(|all| all.get(&channel));
+        threshold.copied().unwrap_or(queue.target.within)
+    }
+
+    /// Returns the threshold of the primary channel of `queue`, for formulas with one threshold.
+    pub fn primary_threshold(&self, queue: &QueueConfig) -> Millis {
+        self.threshold(queue, queue.primary_channel())
     }
 
     /// Returns the model of the agents on duty, with their temporary moves, and those agents in the

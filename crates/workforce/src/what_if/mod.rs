@@ -238,7 +238,8 @@ impl Day {
         let mut all: BTreeMap<Group, Counts> = BTreeMap::new();
         for visit in visits {
             let Some(at) = self.model.position(&visit.demand.queue) else { continue };
-            let Some(is_met) = visit.is_in_target(self.model.queues[at].target.within) else {
+            let threshold = self.model.threshold(&self.model.queues[at], visit.demand.channel);
+            let Some(is_met) = visit.is_in_target(threshold) else {
                 continue;
             };
             let hours = visit.arrived.since(self.period.start).0 / HOUR.0;

@@ -228,5 +228,5 @@ pub fn level_if_any(
 ) -> Option<f64> {
     let (id, period) = (queue(position), minute(minutes.start)..minute(minutes.end));
     let visits = visits.iter().filter(|it| it.demand.queue == id && period.contains(&it.arrived));
-    service_level(visits, Millis::seconds(20)).map(|(level, _)| level)
+    service_level(visits, |_| Millis::seconds(20)).map(|(level, _)| level)
 }

@@ -40,8 +40,12 @@ impl QueueOverview {
         let rows = board.queue_rows(None);
         let ids: Vec<_> = rows.iter().map(|row| row.queue.id().to_string()).collect();
         let queues = rows.iter().zip(board.names_of_queues(&ids)).map(|(row, name)| {
-            let (status, target) = (Some(queue_status(row, name, false)), row.queue.config.target);
-            (row.queue.id().clone(), api::own_queues::Queue { status, target_ms: target.within.0 })
+            let queue = api::own_queues::Queue {
+                status: Some(queue_status(row, name, false)),
+                target_ms: row.most_urgent.map_or(row.target.within, |it| it.threshold).0,
+                urgent_wait_ms: row.most_urgent.map(|it| it.wait.0),
+            };
+            (row.queue.id().clone(), queue)
         });
         let lifetime = LIFETIME_PER_AGENT * board.agents().count() as u32;
         Self { queues: queues.collect(), needed: needed_queues(&rows), lifetime }

@@ -5,6 +5,7 @@ use std::fmt::Display;
 use std::time::Duration;
 
 use acd::alarm::{self, Alarm, CERTIFICATE_LEFT_MIN, DISK_FREE_PERCENT_MIN, JUDGED_MIN};
+use acd::board::UrgentWait;
 use acd::config::ServiceTarget;
 use acd::event::SiteState;
 use acd::ids::{AlarmId, CalendarId, PrincipalId, QueueId, SiteId, WebhookId};
@@ -34,6 +35,8 @@ pub(super) const CALENDAR_EXPIRY_WARNING: Millis = Millis::days(14);
 /// Multiple of the queue's target answer time at which a wait raises an alarm, subject to
 /// [`ALARM_WAIT_MIN`].
 const WAIT_TARGET_MULTIPLE: u64 = 10;
+/// The longest that a contact can exceed its threshold without an alarm, for thresholds of hours.
+const ALARM_OVERDUE_MAX: Millis = Millis::hours(1);
 /// Minimum time that a contact must wait before an alarm is raised, however short the queue's
 /// target answer time.
 const ALARM_WAIT_MIN: Millis = Millis::minutes(2);
@@ -122,7 +125,8 @@ pub(super) struct QueueFacts {
     pub(super) current: ServiceCounts,
     /// Service-level counts over the [`RECOVERY_WINDOW`].
     pub(super) recent: ServiceCounts,
-    pub(super) longest_wait: Option<Millis>,
+    /// The longest wait of each channel with waiting contacts.
+    pub(super) channel_waits: Vec<UrgentWait>,
     /// Whether there are waiting contacts that no on-duty agent can take now or soon.
     pub(super) is_unserved: bool,
     /// Whether the queue's service level alarm is active.
@@ -130,6 +134,16 @@ pub(super) struct QueueFacts {
 }
 
 impl QueueFacts {
+    /// Returns the shortest wait limit that a contact exceeds. Each channel has its own limit.
+    fn exceeded_wait_limit(&self) -> Option<Millis> {
+        let exceeded = self.channel_waits.iter().filter_map(|UrgentWait { wait, threshold }| {
+            let multiple = threshold.0.saturating_mul(WAIT_TARGET_MULTIPLE);
+            let limit = multiple.min(threshold.0.saturating_add(ALARM_OVERDUE_MAX.0));
+            Some(Millis(limit).max(ALARM_WAIT_MIN)).filter(|limit| wait > limit)
+        });
+        exceeded.min()
+    }
+
     /// Returns whether the queue is below its service level target.
     ///
     /// The rule has hysteresis. An active alarm needs a margin above the target, or half the
@@ -167,7 +181,7 @@ impl WebhookFacts {
         let oldest = if progress.waiting > 0 { progress.upto } else { now };
         let delivery_lag =
             if progress.gone { Millis::ZERO } else { now.since(oldest.min(*reserved)) };
-        Self { id: config.id.clone(), delivery_lag, has_dropped_events: progress.missed.is_some() }
+        Self { id: config.id.clone(), delivery_lag, has_dropped_events: progress.lost().is_some() }
     }
 }
 
@@ -181,8 +195,8 @@ pub(super) struct AlarmFacts {
     /// Disconnected connectors.
     pub(super) connectors: Vec<ConnectorFacts>,
     pub(super) queues: Vec<QueueFacts>,
-    /// Calendars that expire soon.
-    pub(super) expiring_calendars: Vec<CalendarId>,
+    /// Calendars that expire soon or have expired, each with whether it has expired.
+    pub(super) expiring_calendars: Vec<(CalendarId, bool)>,
     /// Whether the list of reporting days ends soon, after which days would start at the wrong
     /// hour.
     pub(super) reporting_days_expiring: bool,
@@ -264,6 +278,9 @@ pub(super) fn evaluate_rules(facts: &AlarmFacts) -> BTreeMap<AlarmId, WantedAlar
             let text = alarm::disk_full(node, site, 100 - DISK_FREE_PERCENT_MIN);
             want(true, "disk-full", node, text);
         }
+        if vitals.has_filling_file_budget {
+            want(false, "files-filling", node, alarm::files_filling(node, site));
+        }
         if vitals.has_filling_recordings_volume {
             want(false, "recordings-filling", node, alarm::recordings_filling(node, site));
         }
@@ -303,8 +320,12 @@ pub(super) fn evaluate_rules(facts: &AlarmFacts) -> BTreeMap<AlarmId, WantedAlar
             want(false, "no-spare-city", &site, alarm::no_spare_city(&site));
         }
     }
-    for calendar in &facts.expiring_calendars {
-        want(false, "calendar-ends", calendar, alarm::calendar_ends(calendar));
+    for (calendar, has_expired) in &facts.expiring_calendars {
+        let text = match has_expired {
+            true => alarm::calendar_expired(calendar),
+            false => alarm::calendar_ends(calendar),
+        };
+        want(*has_expired, "calendar-ends", calendar, text);
     }
     if facts.reporting_days_expiring {
         want(false, "days-end", &"settings", alarm::days_end());
@@ -326,7 +347,7 @@ pub(super) fn evaluate_rules(facts: &AlarmFacts) -> BTreeMap<AlarmId, WantedAlar
         }
     }
     for queue in &facts.queues {
-        let QueueFacts { id, target, longest_wait, is_unserved, .. } = queue;
+        let QueueFacts { id, target, is_unserved, .. } = queue;
         if *is_unserved {
             want(true, "queue-unserved", id, alarm::queue_unserved(id));
         }
@@ -335,9 +356,8 @@ pub(super) fn evaluate_rules(facts: &AlarmFacts) -> BTreeMap<AlarmId, WantedAlar
             let seconds = within.0.div_ceil(1_000);
             want(false, SERVICE_LEVEL_ALARM, id, alarm::queue_behind(id, percent, seconds));
         }
-        let most = Millis(within.0.saturating_mul(WAIT_TARGET_MULTIPLE)).max(ALARM_WAIT_MIN);
-        if longest_wait.is_some_and(|wait| wait > most) {
-            let seconds = most.0.div_ceil(1_000);
+        if let Some(limit) = queue.exceeded_wait_limit() {
+            let seconds = limit.0.div_ceil(1_000);
             want(false, "queue-waiting", id, alarm::queue_waiting(id, seconds));
         }
     }
@@ -353,7 +373,7 @@ pub(super) fn queue_facts() -> QueueFacts {
         target: ServiceTarget { percent: 80, within, short_abandon: Millis::ZERO },
         current: ServiceCounts { in_target: 16, total: 20 },
         recent: ServiceCounts::default(),
-        longest_wait: Some(Millis::seconds(200)),
+        channel_waits: vec![UrgentWait { wait: Millis::seconds(200), threshold: within }],
         is_unserved: false,
         is_alarm_active: false,
     }
@@ -560,10 +580,12 @@ mod tests {
         assert_eq!(lately(true, 9, 9), ["queue-behind:billing"], "the sample is too small");
         let waiting = |target, longest| {
             alarms_after(|facts| {
-                facts.queues[0].target.within = Millis::seconds(target);
-                facts.queues[0].longest_wait = Some(Millis::seconds(longest));
+                let (wait, threshold) = (Millis::seconds(longest), Millis::seconds(target));
+                facts.queues[0].channel_waits.push(UrgentWait { wait, threshold });
             })
         };
+        assert_eq!(waiting(86_400, 90_000), [""; 0], "an e-mail has its own threshold");
+        assert_eq!(waiting(86_400, 90_001), ["queue-waiting:billing"]);
         assert_eq!(waiting(20, 201), ["queue-waiting:billing"]);
         assert_eq!(waiting(5, 119), [""; 0], "the threshold is at least two minutes");
         assert_eq!(
@@ -571,10 +593,12 @@ mod tests {
             ["queue-unserved:billing"]
         );
         let calendar = CalendarId::new("office").unwrap();
-        assert_eq!(
-            alarms_after(|facts| facts.expiring_calendars.push(calendar)),
-            ["calendar-ends:office"]
-        );
+        for has_expired in [false, true] {
+            let expiring_calendars = vec![(calendar.clone(), has_expired)];
+            let alarms = evaluate_rules(&AlarmFacts { expiring_calendars, ..healthy() });
+            let alarms: Vec<_> = alarms.iter().map(|(id, it)| (id.as_str(), it.critical)).collect();
+            assert_eq!(alarms, [("calendar-ends:office", has_expired)]);
+        }
     }
 
     #[test]
@@ -612,6 +636,12 @@ mod tests {
     }
 
     #[test]
+    fn filling_file_budget_raises_alarm() {
+        let alarms = alarms_after(|it| it.nodes[1].vitals.has_filling_file_budget = true);
+        assert_eq!(alarms, ["files-filling:2"]);
+    }
+
+    #[test]
     fn filling_recordings_volume_raises_alarm() {
         let alarms = alarms_after(|it| it.nodes[1].vitals.has_filling_recordings_volume = true);
         assert_eq!(alarms, ["recordings-filling:2"]);
@@ -644,9 +674,10 @@ mod tests {
         facts.nodes[0].unreachable_for = Duration::MAX;
         let queue = &mut facts.queues[0];
         queue.id = QueueId::new(&long).unwrap();
-        (queue.current.in_target, queue.longest_wait) = (0, Some(Millis(u64::MAX)));
+        queue.current.in_target = 0;
+        queue.channel_waits = vec![UrgentWait { wait: Millis(u64::MAX), threshold: Millis::ZERO }];
         queue.is_unserved = true;
-        facts.expiring_calendars.push(CalendarId::new(&long).unwrap());
+        facts.expiring_calendars.push((CalendarId::new(&long).unwrap(), true));
         facts.outdated_calendars.push(Some(CalendarId::new(&long).unwrap()));
         let id = WebhookId::new(&long).unwrap();
         facts.webhooks.push(WebhookFacts { id, ..webhook(Millis::days(1), true) });

@@ -388,6 +388,9 @@ async fn leader_without_quorum_reports_neither_leadership_nor_quorum() {
     })
     .await;
     assert_eq!(gauges(&scrape), [0.0, 0.0]);
+    let waiting = |scrape: &Scrape| scrape.find("quorumcall_contacts", &[("stage", "queued")]);
+    assert_eq!(waiting(&scrapes[leader - 1]), Some(0.0));
+    assert_eq!(waiting(&cluster.scrape(leader).await), None, "frozen values are omitted");
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

@@ -12,7 +12,7 @@ import {bind} from './shortcuts.js'
 import {refreshEvery} from './timer.js'
 
 /**
- * @typedef {{id: string, name: string, waiting: number, longest_wait_ms: number | null, needs_you: boolean, target_ms: number, channels?: string[]}} OwnQueue
+ * @typedef {{id: string, name: string, waiting: number, longest_wait_ms: number | null, needs_you: boolean, target_ms: number, urgent_wait_ms: number | null, channels?: string[]}} OwnQueue
  * @typedef {{handled: number, average_ms: number | null, breaks_ms: number, csat: number | null}} Figures
  */
 
@@ -31,8 +31,9 @@ const FIGURES = {
 }
 
 /** @param {OwnQueue} queue */
-function queueRow({id, name, waiting, longest_wait_ms: longest, needs_you: isUnserved, target_ms: target}) {
-  const thresholds = (longest ?? 0) / target
+function queueRow(queue) {
+  const {id, name, waiting, longest_wait_ms: longest, needs_you: isUnserved} = queue
+  const thresholds = (queue.urgent_wait_ms ?? longest ?? 0) / queue.target_ms
   const tone =
     isUnserved || thresholds >= CRITICAL_THRESHOLDS
       ? 'toned is-bad'

@@ -1,7 +1,7 @@
 /** Lists what needs attention: each troubled site or queue once, with its alarms, and all other alarms. */
 import {formatDuration, formatRecent, formatServiceLevel, isolate, joinParts} from '../../core/format.js'
 import {nameOf, t} from '../../core/i18n.js'
-import {isBelowTarget, queueStatus, serviceLevel} from './queue-status.js'
+import {isBelowTarget, mostUrgent, queueStatus, serviceLevel} from './queue-status.js'
 
 /**
  * @typedef {import('../../api-types.js').Queue} Queue
@@ -62,7 +62,8 @@ function queueNotice(queue, all) {
     // The alarm clears only after the service level has stayed on target for a while.
     title = isBelowTarget(queue) ? t('status-notice-below-target', values) : t('status-notice-recovering', values)
   }
-  const wait = {wait: formatDuration(queue.longest_wait_ms), target: formatDuration(queue.target?.within_ms)}
+  const urgent = mostUrgent(queue)
+  const wait = {wait: formatDuration(urgent?.wait_ms), target: formatDuration(urgent?.threshold_ms)}
   const detail = describe(queue.waiting ? t('status-notice-wait', wait) : '', alarms)
   return [{key: `queue:${queue.queue}`, tone: status.tone === 'bad' ? 'bad' : 'warn', title, detail, alarms, queue}]
 }

@@ -37,6 +37,10 @@ function backlog({channels, waiting, agents}) {
   return isRealTime && waiting >= BACKLOG_MIN ? waiting / Math.max(1, agents.free + agents.busy) : 0
 }
 
+/** Returns the wait that is longest relative to its channel's threshold. @param {Queue} queue */
+export const mostUrgent = ({most_urgent, longest_wait_ms, target}) =>
+  most_urgent ?? (target && {wait_ms: longest_wait_ms ?? 0, threshold_ms: target.within_ms})
+
 /** @param {Queue} queue @returns {keyof typeof TONES} */
 function rate(queue) {
   if (queue.unserved) return 'unserved'
@@ -44,7 +48,8 @@ function rate(queue) {
     if (!queue.open) return 'closed'
     return isBelowTarget(queue) ? 'recovering' : 'on-target'
   }
-  const thresholds = queue.target ? (queue.longest_wait_ms ?? 0) / queue.target.within_ms : 0
+  const urgent = mostUrgent(queue)
+  const thresholds = urgent ? urgent.wait_ms / urgent.threshold_ms : 0
   const isLate = thresholds > 1
   const isCrowded = backlog(queue) >= 1
   if (thresholds >= CRITICAL_THRESHOLDS || (isLate && isCrowded)) return 'critical'

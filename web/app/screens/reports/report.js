@@ -34,8 +34,8 @@ export const visibleSubjects = () =>
 
 /** The values of `counted_as` that select agent states instead of contacts. */
 export const STATE_FIGURES = ['at-work', 'breaks', 'not-ready', 'unreachable']
-/** Short enough for most first contacts of the last week to have a result. */
-const REPEAT_DAYS = 3
+/** The default FCR window, as in the CLI and the HTTP API. */
+const REPEAT_DAYS = 7
 /** The number of rows per request, for reports with intervals. */
 const PAGE_ROWS = 20_000
 /** The most rows that the page keeps: enough for 2,500 agents by day for 92 days, or by week for 400. */

@@ -22,6 +22,22 @@ fn interrupt_connector(s: &mut Scene, time: Millis) {
 }
 
 #[test]
+fn calls_are_unreported_until_the_connector_has_caught_up() {
+    let mut s = scene(level::INGRESS_OUTAGES);
+    let since = |s: &Scene| s.centre.connector_outage_since(LogTime(s.now));
+    assert_eq!(since(&s), None);
+    let failed = Some(LogTime(s.now));
+    s.detach("pbx", "lviv");
+    assert_eq!(since(&s), failed);
+    lead_after(&mut s, seconds(40));
+    assert_eq!(since(&s), failed);
+    s.attach("pbx", "lviv");
+    assert_eq!(since(&s), failed);
+    s.advance(seconds(10));
+    assert_eq!(since(&s), None);
+}
+
+#[test]
 fn pbx_loss_is_an_incident_but_a_restart_is_not() {
     let mut s = scene(level::INGRESS_OUTAGES);
     interrupt_connector(&mut s, seconds(1));

@@ -55,7 +55,13 @@ fn changed_defaults(level: u32) -> Vec<&'static str> {
         tr!("upgrade-change-sign-in"),
         tr!("upgrade-change-join-tokens"),
         tr!("upgrade-change-call-privacy"),
+        tr!("upgrade-change-channel-targets"),
+        tr!("upgrade-change-contact-files"),
+        tr!("upgrade-change-rescue"),
+        tr!("upgrade-change-island-mode"),
         tr!("upgrade-change-lookups"),
+        tr!("upgrade-change-blocks"),
+        tr!("upgrade-change-waiting-chats"),
         tr!("upgrade-change-agents-work"),
     ]
 }

@@ -142,6 +142,12 @@ pub struct ExpectedWait {
 crate::status::flatten::flattened!(QueueRow, Queue);
 
 impl QueueRow {
+    /// Returns the wait that is longest relative to its threshold, and that threshold, in ms.
+    pub fn most_urgent_wait(&self) -> (u64, u64) {
+        let oldest = (self.oldest_wait_ms.unwrap_or(0), self.target.within_ms);
+        self.now.most_urgent.map_or(oldest, |it| (it.wait_ms, it.threshold_ms))
+    }
+
     pub fn of(stored: api::QueueStatus) -> Result<Self, Failure> {
         let now = (&stored).into();
         let api::QueueStatus {
@@ -164,6 +170,8 @@ impl QueueRow {
             treatment: _,
             opens_ms,
             rolling,
+            threshold_ms,
+            most_urgent: _,
         } = stored;
         let config =
             config.ok_or_else(|| missing_field_failure(tr!("response-queue-without-name")))?;
@@ -177,7 +185,10 @@ impl QueueRow {
                 head_of_line_ms: expected_head_of_line_ms,
                 queue_length_ms: expected_queue_length_ms,
             },
-            target: target.into(),
+            target: Target {
+                percent: target.percent,
+                within_ms: threshold_ms.unwrap_or(target.within_ms),
+            },
             metrics: QueueMetrics::of(metrics).with_rolling(rolling),
             outgoing: outgoing.map(OutgoingMetrics::of),
             closed: config.closed.and_then(|closed| closed.outcome),

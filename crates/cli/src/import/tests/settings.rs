@@ -133,6 +133,30 @@ fn empty_queue_rejects_callers_as_in_asterisk() {
 }
 
 #[test]
+fn recorded_queue_stays_recorded() {
+    let (toml, file) =
+        import("[a]\nmonitor-format=wav\nmonitor-type=MixMonitor\n[b]\nmonitor-format=\n");
+    let shares = file.queues.iter().map(|queue| queue.recording.map(|it| it.share));
+    assert_eq!(shares.collect::<Vec<_>>(), [Some(100), None]);
+    assert!(!toml.contains("no equivalent"), "{toml}");
+}
+
+#[test]
+fn unmapped_settings_name_the_closest_field() {
+    for (setting, field) in [
+        ("context=exit", "`keys`"),
+        ("defaultrule=widen", "`[[queue.step]]`"),
+        ("autopausebusy=yes", "`ring_again`"),
+        ("timeoutpriority=conf", "`wait_max`"),
+        ("random-periodic-announce=yes", "`periodic_announcement`"),
+        ("membergosub=pop", "`card_url`"),
+    ] {
+        let (toml, _) = import(&format!("[a]\n{setting}\n"));
+        assert!(toml.contains(field), "{toml}");
+    }
+}
+
+#[test]
 fn sounds_become_prompt_settings_to_uncomment() {
     let queues = "[8001]\nservicelevel=60\nmusicclass=Jazz\nperiodic-announce=custom/stay,custom/web\n\
                   periodic-announce-frequency=45\n[8002]\nmusicclass=default\nperiodic-announce=custom/off\n";

@@ -115,7 +115,7 @@ impl Planner<'_> {
                 rate: 0.0,
                 handle_s: handle_ms.unwrap_or(DEFAULT_HANDLE_TIME.0).max(1) as f64 / 1_000.0,
                 patience_s: waits.map(|(ms, abandons)| ms as f64 / 1_000.0 / f64::from(abandons)),
-                threshold_s: queue.target.within.0 as f64 / 1_000.0,
+                threshold_s: self.model.primary_threshold(queue).0 as f64 / 1_000.0,
             };
             let target = f64::from(queue.target.percent) / 100.0;
             QueueLoad { traffic, target, concurrency: concurrency(queue, self.model.agents.iter()) }

@@ -65,6 +65,11 @@ fn status(row: QueueRow<'_>, window: &RollingWindow) -> api::QueueStatus {
         stranded: row.stranded,
         unserved: row.unserved,
         oldest_wait_ms: row.oldest_wait.map(|wait| wait.0),
+        threshold_ms: Some(row.target.within.0),
+        most_urgent: row.most_urgent.map(|it| api::queue_status::UrgentWait {
+            wait_ms: it.wait.0,
+            threshold_ms: it.threshold.0,
+        }),
         agents: Some(agent_counts(row.agents)),
         metrics: Some(queue_metrics_to_stored(&row.metrics)),
         expected_head_of_line_ms: row.expected.head_of_line.map(|wait| wait.0),

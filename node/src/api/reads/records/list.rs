@@ -24,8 +24,9 @@ use super::customers::CustomerLookup;
 use super::list_position::ListPositions;
 use super::repeats::RepeatFilter;
 use super::search::{SearchPlan, has_any};
+use super::service_status::is_settled;
 use super::text_search::TextQuery;
-use super::unreached::UnreachedFilter;
+use super::unreached::{UnreachedFilter, is_stranded_customer};
 use crate::api::auth::visibility::VisibleScope;
 use crate::api::common::catch_up::ensure_erasures_applied;
 use crate::api::common::contact_history::{
@@ -105,7 +106,8 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
         let looks_ahead = is_drill_down || repeats.is_some() || request.unreached;
         let is_partial = self.is_incomplete_before(if looks_ahead { LogTime(u64::MAX) } else { time.end })
             // A customer's records include the live contacts, so none of those can be missed.
-            || request.customer.is_none() && self.awaits_hang_ups_before(time.end);
+            || request.customer.is_none()
+                && (self.awaits_hang_ups_before(time.end) || self.awaits_calls_before(time.end));
         let (records, state) = (self.records.clone(), self.node.state().clone());
         let scan = self.scan_in(
             pool,
@@ -185,15 +187,21 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
                     {
                         return Ok(None);
                     }
-                    let is_listed = |other: &ContactRecord| -> Result<bool, StorageError> {
-                        Ok(is_shown(other) && places.check_listed(other)?)
+                    let supersedes = |later: &LoggedRecord,
+                                      other: &ContactRecord|
+                     -> Result<bool, StorageError> {
+                        Ok(is_shown(other) && places.check_listed(other)?
+                            || is_settled(&view.amendments(later)?))
                     };
                     if let Some(unreached) = &unreached
-                        && !unreached.matches(&own, record, is_listed)?
+                        && !unreached.matches(&own, record, supersedes)?
                     {
                         return Ok(None);
                     }
                     let amendments = view.amendments(&own)?;
+                    if request.unreached && is_settled(&amendments) {
+                        return Ok(None);
+                    }
                     // A page moves its rows several times, and a record is large.
                     let mut record = Box::new(visible_scope.redact(record));
                     if omits_history {
@@ -259,9 +267,11 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
                 }
                 let is_limited = filter.customer.is_some()
                     || text.is_some()
-                    || request.arrived_before_ms.is_some();
+                    || request.arrived_before_ms.is_some()
+                    || request.unreached && request.to_ms.is_none_or(|end| end > now.0);
                 let is_wanted = |contact: &Contact| {
                     contact.arrived < filter.arrived_before
+                        && (!request.unreached || is_stranded_customer(contact))
                         && filter
                             .customer
                             .as_ref()
@@ -277,6 +287,10 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
                         is_wanted,
                     )
                 });
+                let mut live = live.transpose()?.unwrap_or_default();
+                if let Some(queue) = queue.filter(|_| request.unreached) {
+                    live.retain(|contact| contact.queue == queue.as_str());
+                }
                 Ok::<_, StorageError>(api::ListRecordsResponse {
                     freshness: None,
                     contacts,
@@ -284,7 +298,7 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
                     next,
                     incomplete,
                     deleted_before_ms: deleted.map(|before| before.0),
-                    live: live.transpose()?.unwrap_or_default(),
+                    live,
                     has_looked: true,
                     linked_customers: request
                         .customer

@@ -113,7 +113,7 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
         let latest = self.node.now().plus(DAY);
         let end = query.to.filter(|to| query.repeat_window.is_none() && *to <= latest);
         let end = end.map_or(LogTime(u64::MAX), |to| expand_to_quarters(&(to..to)).end);
-        let is_partial = self.is_incomplete_before(end);
+        let is_partial = self.is_incomplete_before(end) || self.awaits_calls_before(end);
         let taken =
             self.read_state(Viewer::Caller(caller), request.linearizable, |centre, scope| {
                 Ok((StateFork::of(centre), scope.clone()))

@@ -97,6 +97,13 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
         self.hang_ups_awaited_since().is_some_and(|since| since < end)
     }
 
+    /// Returns whether a disconnected connector may still report calls from before `end`.
+    pub(crate) fn awaits_calls_before(&self, end: LogTime) -> bool {
+        let now = self.node.now();
+        let since = self.node.state().view().centre().connector_outage_since(now);
+        since.is_some_and(|since| since < end)
+    }
+
     /// Returns the earliest time for which a disconnected ingress may still report a hang-up.
     pub(crate) fn hang_ups_awaited_since(&self) -> Option<LogTime> {
         unreported_since(self.node.state().view().centre())

@@ -43,7 +43,7 @@ fn dialled_number_reaches_its_queue_or_flow() {
         let kyiv = Asterisk::start(kyiv_config().substitute(
             "pjsip.conf",
             "context = from-trunk",
-            "context = quorumcall-numbers",
+            "context = quorumcall-to-header",
         ));
         let connector = centre.start_connector_with("kyiv", &kyiv, "");
         let (ann, anna) = (kyiv.caller("ann"), kyiv.phone("anna"));

@@ -10,6 +10,7 @@ import {inputValue} from '../section.js'
 import {cannedRepliesSection} from './canned-replies.js'
 import {decodeTreatment, EXITS_LEVEL, flowTreatments, keysSection, readKeys, treatmentList} from './exits.js'
 import {readRecording, recordingSection} from './recording.js'
+import {readThresholds, THRESHOLDS_LEVEL, thresholdsSection} from './thresholds.js'
 
 const CHANNELS = ['voice', 'callback', 'chat', 'email', 'message']
 const STRATEGIES = ['longest-idle', 'least-occupied', 'most-skilled', 'round-robin']
@@ -173,6 +174,7 @@ export function queueForm(entry, config, prompts) {
       switchField(labelOf('auto_answer'), 'auto_answer', queue.auto_answer),
     ),
     skillList,
+    config.feature_level >= THRESHOLDS_LEVEL && thresholdsSection(queue.thresholds),
     formSection(
       t('config-limits'),
       {},
@@ -231,6 +233,7 @@ export function queueForm(entry, config, prompts) {
       [PERIODIC]: prompt ? {prompt, interval: duration('interval')} : undefined,
       keys: readKeys(data, errors),
       survey: csat || nps ? {csat, nps} : undefined,
+      thresholds: readThresholds(form),
       recording: readRecording(form),
       canned_replies: replies.read(form, errors),
     }

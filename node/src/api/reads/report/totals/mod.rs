@@ -44,7 +44,7 @@ use super::{AggregationError, StateFork};
 /// The version of the totals' encoding and rules. Raise it with any change, so that stored totals
 /// are recomputed.
 const FORMAT: u128 = 2;
-/// The repeat-contact windows that have totals, in days: the defaults of the web app and the CLI.
+/// The repeat-contact windows that have totals, in days. The default window is 7 days.
 pub(super) const REPEAT_WINDOWS: [u8; 2] = [3, 7];
 /// The [kind](TotalKey::kind) of the totals other than repeat contacts, whose kind is their window.
 const MAIN: u8 = 0;
