@@ -18,7 +18,7 @@
  */
 /** @typedef {{messages: Message[], after: string | null, status: Status, others?: string[]}} Update */
 /**
- * @typedef {{token: string, used: number, isActive: boolean, isUnanswered?: boolean, read: string, rated?: Record<string, string>, user?: string}} Visitor
+ * @typedef {{token: string, used: number, isActive: boolean, hasWritten?: boolean, read: string, rated?: Record<string, string>, user?: string}} Visitor
  *   Shared by all tabs. `rated` has the `surveyKey` at each question's last answer. `user` is the site's signed-in user.
  */
 /** @typedef {{token?: string, isOpen: boolean, draft: string, outbox: OutgoingMessage[], details?: {name?: string, email: string}}} TabState */
@@ -61,7 +61,7 @@ export class Chat {
   /**
    * @param {Gateways} gateways
    * @param {string} key the storage key
-   * @param {() => {identity?: string}} context describes the visitor and the page to the agent
+   * @param {() => {identity?: string, name?: string}} context describes the visitor and the page to the agent
    */
   constructor(gateways, key, context) {
     this.gateways = gateways
@@ -71,7 +71,12 @@ export class Chat {
     this.tab = this.#loadTab()
     addEventListener('storage', event => event.key === key && this.#adopt(this.#loadVisitor()))
     addEventListener('offline', () => this.#stream?.abort())
-    // A page in the back/forward cache must not keep the visitor in the queue.
+    addEventListener('visibilitychange', () => {
+      if (document.hidden) return
+      this.#hasRead = false
+      this.#follow()
+    })
+    // A page in the back/forward cache must not keep the visitor present.
     addEventListener('pagehide', () => this.#stream?.abort())
     addEventListener('pageshow', ({persisted}) => {
       if (!persisted) return
@@ -85,16 +90,26 @@ export class Chat {
     return this.messages.filter(({id, cursor}) => !id && cursor > this.visitor.read).length
   }
 
-  /** Identifies the last chat if it has ended recently and an agent replied in it. Otherwise empty. */
-  get surveyKey() {
-    const reply = this.messages.findLast(({id, seq}) => !id || seq === 1)
-    const hasEnded = this.status.stage === 'idle' && !this.tab.outbox.length
-    return hasEnded && reply && !reply.id && Date.now() - reply.at < SURVEY_LIFETIME_MS ? reply.cursor : ''
+  get #lastChat() {
+    const start = this.messages.findLastIndex(({seq}) => seq === 1)
+    return this.messages.slice(Math.max(start, 0))
   }
 
-  /** An agent may still answer a chat that has ended, so each page checks once for a reply. */
+  /** Identifies the last chat if it has ended recently and both sides wrote in it. Otherwise empty. */
+  get surveyKey() {
+    const reply = this.#lastChat.some(({id}) => id) && this.#lastChat.findLast(({id}) => !id)
+    const hasEnded = this.status.stage === 'idle' && !this.tab.outbox.length
+    return hasEnded && reply && Date.now() - reply.at < SURVEY_LIFETIME_MS ? reply.cursor : ''
+  }
+
+  /** The visitor's messages in a waiting chat. */
+  get questions() {
+    return this.status.stage === 'waiting' ? this.#lastChat.filter(({id}) => id) : []
+  }
+
+  /** An agent may write after a chat has ended, so a page checks for replies whenever it is shown. */
   get #awaitsReply() {
-    return this.visitor.isUnanswered && !this.#hasRead
+    return Boolean(this.visitor.hasWritten || this.visitor.read) && !this.#hasRead
   }
 
   get #needsStream() {
@@ -132,6 +147,7 @@ export class Chat {
     if (!text) return
     this.checkUser()
     this.visitor.user = userOf(this.context().identity)
+    this.visitor.hasWritten = true
     this.tab.outbox.push({id: randomId(), text})
     this.error = ''
     this.visitor.used = Date.now()
@@ -140,11 +156,13 @@ export class Chat {
   }
 
   /**
-   * Sends an offline message, which replaces a waiting chat. Resolves to whether it was stored.
+   * Sends an offline message, which replaces a waiting chat if it repeats all of it. Resolves to whether it was stored.
    * @param {{id: string, name: string, email: string, text: string}} message
    */
   async sendOffline(message) {
-    const isStored = await this.#act('offline', {...this.context(), ...message})
+    const {questions} = this
+    const isRepeated = questions.length > 0 && questions.every(({text, image}) => !image && message.text.includes(text))
+    const isStored = await this.#act('offline', {...this.context(), ...message, replaces_chat: isRepeated})
     if (isStored) this.setDraft('')
     if (isStored && this.status.stage === 'waiting') await this.end()
     return isStored
@@ -277,7 +295,6 @@ export class Chat {
     this.status = status
     this.link = 'online'
     this.visitor.isActive = status.stage !== 'idle'
-    this.visitor.isUnanswered = Boolean(this.messages.at(-1)?.id) || this.unread > 0
     this.#hasRead = true
     this.#commit()
     if (!this.#needsStream) this.#stream?.abort()

@@ -28,9 +28,12 @@ export function offlineForm(chat, onSent) {
   )
   // Submitting the same content again is a retry.
   let id = randomId()
+  /** The text of the waiting chat, which precedes the draft. */
+  let question = ''
+  element.hidden = true
   element.oninput = () => {
     id = randomId()
-    chat.setDraft(text.value)
+    chat.setDraft(question ? text.value.replace(question, '').trim() : text.value)
   }
   element.onsubmit = async event => {
     event.preventDefault()
@@ -41,5 +44,17 @@ export function offlineForm(chat, onSent) {
     }
     submit.textContent = t('send')
   }
-  return {element, name, text}
+  /** Shows the form with what the visitor has already entered, or hides it. @param {boolean} isShown */
+  function render(isShown) {
+    const {details, draft} = chat.tab
+    if (isShown && element.hidden) {
+      name.value ||= details?.name ?? chat.context().name ?? ''
+      email.value ||= details?.email ?? ''
+      question = chat.questions.flatMap(({text}) => text || []).join('\n')
+      text.value = `${question}\n${draft}`.trim()
+    }
+    if (!question && text.value !== draft) text.value = draft
+    element.hidden = !isShown
+  }
+  return {element, name, render}
 }

@@ -221,7 +221,7 @@ export class Panel {
     setText(this.#notice, notices.join(' '))
     const isExplained = error === 'closed' && (showsForm || isClosed)
     setText(this.#error, error && !isExplained ? t(ERRORS[error] ?? 'failed') : '')
-    this.form.element.hidden = !showsForm
+    this.form.render(showsForm)
     this.#composer.hidden = showsForm || isClosed
     this.greeting.hidden = this.#composer.hidden && !messages.length
     this.#leave.hidden = !canLeaveMessage || showsForm || !(isClosed || messages.at(-1)?.id)
@@ -238,7 +238,7 @@ export class Panel {
 
   #renderDraft() {
     const {draft} = this.chat.tab
-    for (const field of [this.#input, this.form.text]) if (field.value !== draft) field.value = draft
+    if (this.#input.value !== draft) this.#input.value = draft
     this.#send.setAttribute('aria-disabled', String(!draft.trim()))
     this.#input.style.height = ''
     if (draft) this.#input.style.height = `${this.#input.scrollHeight}px`

@@ -166,7 +166,7 @@ impl Centre {
             Stage::Stranded { .. } if self.is_failover_deadline(slot) => {
                 self.release_callback(slot)
             }
-            Stage::Stranded { .. } => self.close_unanswered(slot, Outcome::LostIngress),
+            Stage::Stranded { .. } => self.on_stranded_deadline(slot),
             Stage::Offered { .. } => {
                 let unanswered = self.missed_offer(slot);
                 // Every agent of a ring-all has missed the call.
@@ -204,7 +204,9 @@ impl Centre {
                 }
             }
             Stage::Connected { with, .. } | Stage::Held { with, .. }
-                if self.can_reassign(slot, with) || self.is_unfinished_conversation(slot) =>
+                if self.can_reassign(slot, with)
+                    || self.is_unfinished_voicemail(slot)
+                    || self.is_unfinished_conversation(slot) =>
             {
                 self.reassign_from_lost_agent(slot, with);
             }

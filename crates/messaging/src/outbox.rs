@@ -175,8 +175,17 @@ impl<'a, S: InboxSource> Outbox<'a, S> {
         let content = posted.content.unwrap_or_default();
         let history = self.read_thread(recorded, 0).await?;
         let files = Vec::new();
-        let mut reply =
-            OutgoingReply { thread, contact, seq, at_ms, is_automatic, content, files, history };
+        let mut reply = OutgoingReply {
+            thread,
+            contact,
+            seq,
+            at_ms,
+            is_automatic,
+            content,
+            files,
+            forwarded_files: Vec::new(),
+            history,
+        };
         if reply.last_customer_message().is_none() {
             // The node lags, or the thread is long.
             let contact = reply.contact.clone();
@@ -198,6 +207,14 @@ impl<'a, S: InboxSource> Outbox<'a, S> {
                     if page.incomplete { InboxError::Cluster } else { InboxError::Undeliverable };
                 return Err(error("the customer's message is no longer stored".to_owned()));
             }
+        }
+        // A chat visitor's address is unverified, so the mail must quote nothing.
+        let channel = recorded.message.as_ref().map(proto::stored::v1::PostedMessage::channel);
+        if channel == Some(proto::stored::v1::Channel::Chat) {
+            reply.history.clear();
+        }
+        if reply.content.is_forward {
+            reply.forwarded_files = crate::forwarded_files::load(&client, &reply).await?;
         }
         for file in &reply.content.attachments {
             let request =

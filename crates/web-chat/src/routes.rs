@@ -8,7 +8,7 @@
 //! |---|---|---|
 //! | `/chat/events` | `after` | streams the thread's messages and status |
 //! | `/chat/messages` | `id`, `text`, `name`, `language`, `path`, `email`, `identity` | sends a message, and opens a chat if necessary |
-//! | `/chat/offline` | the same; `email` is required | creates an e-mail contact |
+//! | `/chat/offline` | the same, and `replaces_chat`; `email` is required | creates an e-mail contact |
 //! | `/chat/screenshot` | `id`, `image` | sends an image in an open chat |
 //! | `/chat/typing` | | shows the typing indicator |
 //! | `/chat/end` | | ends the chat |
@@ -19,7 +19,7 @@ use std::sync::Arc;
 use acd::channel::Channel;
 use acd::features::conversations::{
     CLAIMED_EMAIL_ATTRIBUTE, ConversationCommand, ConversationRoute, MessageContent,
-    is_email_address,
+    REPLACED_CHAT_ATTRIBUTE, REPLY_MAILBOX_ATTRIBUTE, is_email_address,
 };
 use acd::text::Label;
 use axum::Router;
@@ -57,6 +57,9 @@ struct NewMessage {
     /// The token with which the site vouches for a signed-in visitor, or empty.
     #[serde(default)]
     identity: String,
+    /// Whether an offline message repeats everything in the visitor's waiting chat.
+    #[serde(default)]
+    replaces_chat: bool,
     #[serde(flatten)]
     details: VisitorDetails,
 }
@@ -132,10 +135,12 @@ async fn send_message(
             None => (anonymous, ""),
         };
     let (id, content) = (Label::new(&body.id)?, MessageContent::new(body.content()?)?);
+    let offline = state.config.offline.as_ref().filter(|_| !body.email.is_empty());
     let identity = [
         ("customer", &*customer),
         ("signature", signature),
         (CLAIMED_EMAIL_ATTRIBUTE, &body.email),
+        (REPLY_MAILBOX_ATTRIBUTE, offline.map_or("", |offline| offline.mailbox.as_str())),
     ];
     let route = ConversationRoute::new(
         state.config.queue.clone(),
@@ -164,8 +169,9 @@ async fn send_offline_message(
     if !is_email_address(&email) {
         return Err(ChatError::BadEmail);
     }
-    let attributes =
-        message.details.attributes(&origin, &[("from", &email), ("unverified", "true")])?;
+    let chat = if message.replaces_chat { state.threads().contact(&thread) } else { String::new() };
+    let identity = [("from", &*email), ("unverified", "true"), (REPLACED_CHAT_ATTRIBUTE, &*chat)];
+    let attributes = message.details.attributes(&origin, &identity)?;
     let route = ConversationRoute::new(offline.queue.clone(), Channel::Email, attributes);
     let command = ConversationCommand::Receive {
         inbox: offline.mailbox.clone(),

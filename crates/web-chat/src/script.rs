@@ -21,6 +21,13 @@ pub(crate) fn sample_page() -> String {
     source!("sample.html")
 }
 
+/// Removes line breaks and the spaces around punctuation. The styles' strings must contain neither.
+fn minify_styles(styles: &str) -> String {
+    let joined: String = styles.lines().map(str::trim).collect();
+    let spaced = ["; ", ": ", ", ", "{ ", " {", " }"];
+    spaced.into_iter().fold(joined, |text, mark| text.replace(mark, mark.trim()))
+}
+
 pub(crate) fn widget(config: &WidgetConfig) -> String {
     // Each module follows those that it imports.
     let modules = [
@@ -47,7 +54,7 @@ pub(crate) fn widget(config: &WidgetConfig) -> String {
         "hasOfflineForm": config.offline.is_some(),
         "hasVisitorForm": config.has_form,
         "questions": config.survey,
-        "styles": source!("widget.css"),
+        "styles": minify_styles(&source!("widget.css")),
     });
     format!("(() => {{\n'use strict'\n{}\nstart({settings})\n}})()\n", lines.join("\n"))
 }

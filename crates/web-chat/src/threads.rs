@@ -46,6 +46,12 @@ impl Threads {
             .map_or(Stage::Unspecified, |known| known.view.borrow().status.stage())
     }
 
+    /// Returns the contact of a thread's open chat, or an empty string.
+    pub fn contact(&self, thread: &ThreadKey) -> String {
+        let known = self.threads.get(thread);
+        known.map(|known| known.view.borrow().status.contact.clone()).unwrap_or_default()
+    }
+
     /// Follows a thread until the table is dropped. Returns `None` if the table is disconnected.
     pub fn subscribe(&mut self, thread: ThreadKey) -> Option<watch::Receiver<ThreadView>> {
         let followed = self.entry(thread, self.index?);

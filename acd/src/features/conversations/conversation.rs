@@ -10,7 +10,7 @@ use crate::asset::Asset;
 use crate::codec::stored::{Stored, stored_messages};
 use crate::collections::digest::Digest;
 use crate::features::ItemKind;
-use crate::ids::{AgentId, ContactId, InboxId, ThreadKey};
+use crate::ids::{AgentId, ContactId, InboxId, PrincipalId, ThreadKey};
 use crate::table::Entity;
 use crate::time::{AttendedTime, LogTime};
 
@@ -55,6 +55,13 @@ pub struct Conversation {
     /// Whether the customer ended the conversation before an agent had read it. Such a conversation
     /// accepts no further messages.
     pub ended_unread: bool,
+    /// Whether the visitor ended the chat while it waited. Despite `ended_unread`, its agent can
+    /// reply, and decides when it is finished.
+    pub ended_waiting: bool,
+    /// The supervisor who last took the conversation from an agent.
+    pub reassigned_by: Option<PrincipalId>,
+    /// The offer token of that agent, or 0.
+    pub reassigned_token: u64,
     /// Whether the agent had other work during the latest offer.
     pub is_extra_offer: bool,
     /// The earlier contact whose undelivered reply last returned to this conversation.
@@ -94,6 +101,9 @@ impl Conversation {
             seen_seq: 0,
             failed_seq: 0,
             ended_unread: false,
+            ended_waiting: false,
+            reassigned_by: None,
+            reassigned_token: 0,
             is_extra_offer: false,
             returned_from: None,
             clock: None,
@@ -155,6 +165,7 @@ impl Entity for Conversation {
 stored_messages! {
     Conversation {
         contact, inbox, thread, last_seq, customer_seq, read_seq, replied_seq, accepted_seq,
+        ended_waiting, reassigned_by, reassigned_token,
         deliveries, customer_left, first_index, seen_seq, failed_seq, ended_unread, is_extra_offer,
         returned_from, clock, continues, owner, has_envelope, draft_files;
         parked_until as parked_until_ms,

@@ -206,12 +206,13 @@ impl Centre {
         let clock = earlier
             .parking
             .map(|it| it.resume(contact.arrived.max(earlier.since), self.queue_calendar(queue)));
+        let wait = if earlier.parking.is_some() && self.supports_level(level::WAITING_MESSAGES) {
+            limits::ASSIGNED_WAIT_MAX
+        } else {
+            queue.config.preferred_wait
+        };
         if let Some(owner) = owner.clone() {
-            self.set_preferred_agent(
-                slots.contact,
-                owner,
-                self.now().plus(queue.config.preferred_wait),
-            );
+            self.set_preferred_agent(slots.contact, owner, self.now().plus(wait));
         }
         for (_, id) in earlier.about.items(|_| true) {
             self.add_customer_id(slots.contact, id);

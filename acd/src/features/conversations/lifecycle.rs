@@ -23,12 +23,13 @@ impl Centre {
         !contact.channel.needs_bridging() && self.conversation(&contact.id).is_some()
     }
 
-    /// Returns whether the contact is an e-mail or messenger conversation, or a requeued chat with
-    /// unread messages. Its customer would not learn of a rejection, so the contact outlasts
-    /// closures and the maximum wait.
+    /// Returns whether the contact is a conversation that waits until an agent takes it, despite
+    /// closures, the maximum wait and its customer's absence. Below feature level 7, a chat does so
+    /// only if it was requeued with unread messages.
     pub(crate) fn is_asynchronous_conversation(&self, slot: Slot<Contact>) -> bool {
-        self.contacts.get(slot).channel != Channel::Chat && self.is_conversation(slot)
-            || self.has_unread(slot)
+        let waits = self.contacts.get(slot).channel != Channel::Chat
+            || self.supports_level(level::WAITING_MESSAGES);
+        waits && self.is_conversation(slot) || self.has_unread(slot)
     }
 
     /// Returns whether the contact is a conversation whose customer is waiting for a reply.
@@ -146,7 +147,7 @@ impl Centre {
                     }
                     conversation.read_seq = 0;
                     conversation.agent_typing_until = LogTime(0);
-                    // A visitor who has left must not stay in the queue.
+                    // Below feature level 7, the chat of a visitor who has left then closes.
                     if conversation.customer_left {
                         state.set_presence(slot, Some(self.clocks.attended().plus(Millis(1))));
                     }

@@ -14,6 +14,8 @@ pub const OUTBOX_MIB_MAX: usize = 512;
 /// The number of messages at which a chat accepts no more from its visitor. Other channels have no
 /// such limit, because a rejected message would block its inbox.
 pub const CHAT_MESSAGES_MAX: usize = 2_000;
+/// Maximum number of chat replies that are e-mailed to one unverified address per UTC day.
+pub const VISITOR_MAILS_PER_DAY_MAX: u8 = 10;
 /// Maximum number of threads in one presence renewal.
 pub const PRESENCE_BATCH_MAX: usize = 500;
 /// The duration of the lease on an inbox.
@@ -41,7 +43,7 @@ pub const PARKING_MAX: Millis = Millis::days(90);
 pub const CLOSED_THREADS_MAX: usize = 50_000;
 /// How long the state keeps a closed thread or a screenshot, unless contacts expire sooner.
 pub const RECENT_FOR: Millis = Millis::days(30);
-/// The longest wait of an assigned e-mail or message for a busy agent.
+/// The longest wait of an assigned or returning parked conversation for its busy owner.
 pub const ASSIGNED_WAIT_MAX: Millis = Millis::hours(8);
 /// Maximum number of conversations in one bulk command.
 pub const BULK_MAX: usize = 200;

@@ -166,7 +166,7 @@ impl Centre {
         };
         let conversation @ Conversation { inbox, ended_unread, .. } =
             self.features.conversations.live.get(slots.conversation);
-        if *ended_unread {
+        if *ended_unread && !conversation.ended_waiting {
             return Err(self.wrong_state(slots.contact));
         }
         check_recipients(conversation, &content)?;
@@ -189,6 +189,6 @@ impl Centre {
         let conversation = self.features.conversations.live.get_mut(slots.conversation);
         conversation.mark_read(read.unwrap_or(u32::MAX));
         let (author, receipt) = (MessageAuthor::Agent, Some(key));
-        Ok(self.post_message(slots, NewMessage { author, id, content, is_outbound: true, receipt }))
+        Ok(self.post_reply(slots, NewMessage { author, id, content, is_outbound: true, receipt }))
     }
 }

@@ -12,8 +12,8 @@
 //!   that arrives during wrap-up or later opens a new contact.
 //! - The state numbers messages but keeps no text. Each message becomes a [`MessageRecord`], and
 //!   never an event.
-//! - A chat needs its visitor's presence and has no outbox. E-mail and messenger conversations wait
-//!   until an agent takes them.
+//! - A conversation waits until an agent takes it. A chat tracks its visitor's presence, and uses an
+//!   outbox only for replies to a visitor who has left (`visitor_mail`).
 //! - No timer closes unread messages (`unread`), a failed reply returns to an agent (`returns`), and
 //!   a notice without a conversation is kept for supervisors (`set_aside`).
 //! - Between its contacts, a thread is pending or closed (`inactive`, `pending`). Agents can take
@@ -23,9 +23,12 @@ mod apply;
 mod clock;
 mod command;
 mod conversation;
+mod customer_change;
 mod customer_table;
 mod drafts;
 mod extra_offers;
+mod files;
+mod import;
 mod inactive;
 mod inbox;
 mod lifecycle;
@@ -55,6 +58,7 @@ mod set_aside;
 mod snapshot;
 mod supervision;
 mod unread;
+mod visitor_mail;
 
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::{string::String, vec::Vec};
@@ -83,6 +87,7 @@ use crate::time::{AttendedTime, LogTime};
 pub use self::clock::ThreadClock;
 pub use self::command::{ConversationCommand, ConversationRoute, InboxProgress};
 pub use self::conversation::{Conversation, ConversationChange};
+pub use self::customer_change::CUSTOMER_CHANGE_ID;
 pub use self::inactive::InactiveThread;
 pub use self::inbox::Inbox;
 pub use self::links::CustomerLink;
@@ -96,6 +101,7 @@ pub use self::restored::POSSIBLY_ANSWERED_ID;
 pub use self::returns::undelivered_notice_id;
 pub use self::snapshot::ConversationsFork;
 pub use self::supervision::BlockedSender;
+pub use self::visitor_mail::{REPLACED_CHAT_ATTRIBUTE, REPLY_MAILBOX_ATTRIBUTE};
 pub use crate::ids::{InboxId, ThreadKey};
 pub use crate::output::message_record::ConversationTimes;
 pub use crate::record::{
@@ -129,6 +135,8 @@ pub(crate) struct Conversations {
     records: Vec<MessageRecord>,
     /// Output of the current log entry, like `records`.
     changes: Vec<ConversationChange>,
+    /// Output of the current log entry, like `records`: the files that none of its messages names.
+    files: Vec<crate::record::ContactFile>,
 }
 
 /// Evaluates `body` for each [`CustomerTable`] of the state, and returns the results as an array.
@@ -367,6 +375,11 @@ impl Feature for Conversations {
         let state = &mut centre.features.conversations;
         state.records.clear();
         state.changes.clear();
+        state.files.clear();
+    }
+
+    fn on_contact_closed(centre: &mut Centre, contact: &ContactId) {
+        centre.release_screenshots(contact);
     }
 
     fn on_events(centre: &mut Centre, first: usize) {

@@ -3,8 +3,10 @@
 use super::{Conversation, ConversationSlots, Conversations, limits};
 use crate::apply::Outcome;
 use crate::channel::Channel;
+use crate::contact::Contact;
 use crate::event::OfferEnd;
 use crate::event_history::{HistoryEvent, SimpleEvent};
+use crate::level;
 use crate::limits::DEADLINES_PER_ENTRY_MAX;
 use crate::record::Outcome as Ending;
 use crate::reply::Reply;
@@ -40,13 +42,27 @@ impl Centre {
         }
     }
 
+    fn keeps_waiting_chats(&self) -> bool {
+        self.supports_level(level::WAITING_MESSAGES)
+    }
+
+    /// Handles the deadline of a stranded contact: requeues a chat without its visitor, and closes
+    /// any other contact.
+    pub(crate) fn on_stranded_deadline(&mut self, slot: Slot<Contact>) {
+        let slots = self.conversation_slots(&self.contacts.get(slot).id);
+        match slots.filter(|_| self.keeps_waiting_chats() && self.is_stranded_chat(slot)) {
+            Some(slots) => self.on_customer_left(slots),
+            None => self.close_unanswered(slot, Ending::LostIngress),
+        }
+    }
+
     /// Marks the visitors whose presence has expired as gone.
     pub(super) fn expire_presence(&mut self) {
         for _ in 0..DEADLINES_PER_ENTRY_MAX {
             let first = self.features.conversations.presence.first();
             let due = first.filter(|(until, _)| *until <= self.clocks.attended());
             let Some(slots) = due.and_then(|(_, id)| self.conversation_slots(id)) else { break };
-            match self.is_stranded_chat(slots.contact) {
+            match self.is_stranded_chat(slots.contact) && !self.keeps_waiting_chats() {
                 true => self.close_unanswered(slots.contact, Ending::LostIngress),
                 false => self.on_customer_left(slots),
             }
@@ -60,7 +76,10 @@ impl Centre {
         let is_answered = self.contacts.get(slots.contact).stage.is_live();
         let has_unread = self.has_unread(slots.contact);
         self.on_customer_left(slots);
-        if has_unread {
+        if !is_answered && self.keeps_waiting_chats() {
+            let conversation = self.features.conversations.change(slots.conversation);
+            (conversation.ended_unread, conversation.ended_waiting) = (true, true);
+        } else if has_unread {
             self.end_unread(slots);
         } else if is_answered {
             return self.end_by_customer(slots);
@@ -74,15 +93,21 @@ impl Centre {
         self.end_conversation(slots.contact)
     }
 
-    /// Closes a waiting conversation as abandoned. An answered one stays with its agent, because
-    /// the visitor may reconnect, and a requeued one waits until it is read.
+    /// Marks the customer as gone. The conversation keeps its agent or its position in the queue.
+    /// Below feature level 7, a waiting one is abandoned unless it was requeued unread.
     fn on_customer_left(&mut self, slots: ConversationSlots) {
         let state = &mut self.features.conversations;
         state.set_presence(slots.conversation, None);
         let conversation = state.change(slots.conversation);
         conversation.customer_left = true;
         conversation.customer_typing_until = LogTime(0);
-        if !self.contacts.get(slots.contact).stage.is_live() && !self.has_unread(slots.contact) {
+        if self.keeps_waiting_chats() {
+            if self.is_stranded_chat(slots.contact) {
+                self.resume_chat(slots.contact);
+            }
+        } else if !self.contacts.get(slots.contact).stage.is_live()
+            && !self.has_unread(slots.contact)
+        {
             self.close_before_answer(slots.contact, Ending::Abandoned, OfferEnd::Abandoned);
         }
     }

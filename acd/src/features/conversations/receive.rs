@@ -112,6 +112,7 @@ impl Centre {
         if let Some(asset) = screenshot {
             self.keep_screenshot(slots, asset)?;
         }
+        self.withdraw_replaced_chat(slots);
         if is_customers_notice {
             let conversation = self.features.conversations.live.get_mut(slots.conversation);
             conversation.customer_seq = conversation.last_seq;

@@ -34,14 +34,34 @@ pub struct BlockedSender {
     pub queue: QueueId,
     /// When the sender was blocked.
     pub since: LogTime,
+    /// The canonical address from which the customer wrote. If `None`, the block also covers all
+    /// mail that `customer` sends for other authors.
+    pub sender: Option<Label>,
 }
 
-stored_messages! { BlockedSender { contact, customer, queue; since as since_ms } }
+impl BlockedSender {
+    /// Returns whether the block covers a message by `author` that `sender` transmitted.
+    fn covers(&self, author: Option<&str>, sender: Option<&str>) -> bool {
+        let blocked = Some(self.customer.as_str());
+        match &self.sender {
+            None => author == blocked || sender == blocked,
+            // An author who wrote from their own address is blocked through every sender.
+            Some(via) => {
+                author == blocked && (*via == self.customer || sender == Some(via.as_str()))
+            }
+        }
+    }
+}
+
+stored_messages! { BlockedSender { contact, customer, queue, sender; since as since_ms } }
 stored_entity!(BlockedSender by contact);
 
 impl CustomerEntry for BlockedSender {
     fn ids(&self) -> Vec<String> {
-        vec![self.customer.as_str().into()]
+        let mut ids = vec![self.customer.as_str().into()];
+        let sender = self.sender.as_ref().filter(|it| **it != self.customer);
+        ids.extend(sender.map(|it| String::from(it.as_str())));
+        ids
     }
 }
 
@@ -98,6 +118,7 @@ impl Centre {
         }
         for id in contacts {
             if let Some(slots) = self.conversation_slots(id) {
+                self.record_reassignment(slots, agent, principal);
                 self.reassign_conversation(slots, agent, is_takeover)?;
             } else if let Some(mut thread) = self.inactive_contact(id).cloned() {
                 thread.owner = Some(owner.clone());
@@ -105,6 +126,23 @@ impl Centre {
             }
         }
         Ok(Reply::Done)
+    }
+
+    /// Records that `supervisor` is taking a conversation from its agent, unless that is `new_agent`.
+    fn record_reassignment(
+        &mut self,
+        slots: ConversationSlots,
+        new_agent: Slot<Agent>,
+        supervisor: &PrincipalId,
+    ) {
+        let stage = self.contacts.get(slots.contact).stage;
+        if let Some(with) = stage.engagement().filter(|it| stage.is_live() && it.agent != new_agent)
+            && self.supports_level(crate::level::WAITING_MESSAGES)
+        {
+            let conversation = self.features.conversations.change(slots.conversation);
+            conversation.reassigned_by = Some(supervisor.clone());
+            conversation.reassigned_token = with.token.0;
+        }
     }
 
     fn reassign_conversation(
@@ -153,14 +191,15 @@ impl Centre {
 
     pub(super) fn is_blocked(&self, route: &ConversationRoute) -> bool {
         let blocked = &self.features.conversations.blocked;
-        let ids = [
-            customer(route.channel, &route.attributes),
-            mail_sender(route.channel, &route.attributes),
-        ];
-        ids.into_iter().flatten().any(|id| blocked.with_id(&id).next().is_some())
+        let author = customer(route.channel, &route.attributes);
+        let sender = mail_sender(route.channel, &route.attributes);
+        let mut candidates = author.iter().chain(&sender).flat_map(|id| blocked.with_id(id));
+        candidates.any(|block| block.covers(author.as_deref(), sender.as_deref()))
     }
 
-    pub(super) fn block_sender(&mut self, contact: ContactId) -> Outcome {
+    /// Blocks the pair of a conversation's sender and author, or with `whole_sender` every message
+    /// of its sender, who may be a web form that many customers share.
+    pub(super) fn block_sender(&mut self, contact: ContactId, whole_sender: bool) -> Outcome {
         let contacts = [contact.clone()];
         self.check_bulk(&contacts)?;
         let live = self
@@ -170,13 +209,23 @@ impl Centre {
             .inactive_contact(&contact)
             .map(|it| (&it.route.queue, it.route.channel, &it.route.attributes));
         let sender = live.or(ended).and_then(|(queue, channel, all)| {
-            Some((queue.clone(), mail_sender(channel, all).or_else(|| customer(channel, all))?))
+            let author = customer(channel, all);
+            Some((queue.clone(), mail_sender(channel, all).or_else(|| author.clone())?, author))
         });
-        let (queue, id) = sender.ok_or_else(super::links::no_customer)?;
+        let (queue, sender, author) = sender.ok_or_else(super::links::no_customer)?;
+        let is_pair = !whole_sender && self.supports_level(crate::level::RELIABLE_INTAKE);
+        let (id, sender) = match is_pair {
+            true => (author.unwrap_or_else(|| sender.clone()), Some(Label::new(&sender)?)),
+            false => (sender, None),
+        };
         let (since, blocked) = (self.now(), &mut self.features.conversations.blocked);
-        if blocked.with_id(&id).next().is_none() {
+        let is_listed = |it: &BlockedSender| {
+            it.sender == sender && (sender.is_none() || it.customer.as_str() == id)
+        };
+        if !blocked.with_id(&id).any(is_listed) {
             limit("blocked senders", blocked.len() + 1, limits::BLOCKED_MAX)?;
-            blocked.insert(BlockedSender { contact, customer: Label::new(&id)?, queue, since });
+            let customer = Label::new(&id)?;
+            blocked.insert(BlockedSender { contact, customer, queue, since, sender });
         }
         self.close_conversations(&contacts)
     }

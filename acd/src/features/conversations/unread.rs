@@ -62,6 +62,7 @@ impl Centre {
         let conversation = self.features.conversations.change(slots.conversation);
         conversation.mark_read(seq);
         let is_due = conversation.ended_unread
+            && !conversation.ended_waiting
             && !self.has_unread(slots.contact)
             && !matches!(self.contacts.get(slots.contact).stage, Stage::WrapUp { .. });
         if is_due { self.end_by_customer(slots) } else { Ok(Reply::Done) }

@@ -13,7 +13,7 @@ use storage::disk::RealDisk;
 use storage::records::{MemoryIndex, RECORD_DIR, RecordStore};
 use test_support::{ClusterPermit, quorumcall_binary};
 
-use super::reads::{chat_of, client_at, configure, leave_chat, receive, search, texts, transcript};
+use super::reads::{chat_of, client_at, close_chat, configure, receive, search, texts, transcript};
 use super::unhandled::{list, set_aside, submit_mail};
 use crate::sites::{TEST_TIMEOUT, bootstrap_three_sites};
 
@@ -80,7 +80,7 @@ async fn erased_messages_leave_every_site_and_others_survive_a_restore() {
     }
     let gateway = client_at(&cluster, "gateway", 1);
     let closed = receive(&gateway, "web", "olena", SECRET).await;
-    leave_chat(&gateway, "olena").await;
+    close_chat(&cluster, &closed).await;
     let live = receive(&gateway, "mail", "olena", SECRET).await;
     let retained = receive(&gateway, "mail", "petro", RETAINED[0]).await;
     for node in cluster.nodes() {

@@ -73,10 +73,11 @@ pub(crate) async fn receive(
     }
 }
 
-pub(super) async fn leave_chat(gateway: &Client, customer: &str) {
-    let (inbox, thread) = (InboxId::new("web").unwrap(), ThreadKey::new(customer).unwrap());
-    let leave = ConversationCommand::Leave { inbox, thread };
-    gateway.submit_conversation(None, &leave).await.expect("a quorum");
+/// Closes a chat as its queue's supervisor.
+pub(super) async fn close_chat(cluster: &LocalCluster, contact: &ContactId) {
+    let close = ConversationCommand::Close { contacts: vec![contact.clone()] };
+    let close = acd::command::Command::from(close);
+    client_at(cluster, "vera", 1).administer(&close, None).await.expect("a quorum");
 }
 
 pub(super) fn texts(messages: &[api::RecordedMessage]) -> Vec<&str> {
@@ -158,9 +159,9 @@ async fn check_reads(cluster: &LocalCluster, operator: &Operator) {
     let olenas_chat = receive(&gateway, "web", "olena", "My invoice is wrong").await;
     let petros_chat = receive(&gateway, "web", "petro", "Де мій Рахунок?").await;
     wait_for_position(&mut feed, "petro", 2).await;
-    leave_chat(&gateway, "olena").await;
+    close_chat(cluster, &olenas_chat).await;
     wait_for_position(&mut feed, "petro", 1).await;
-    leave_chat(&gateway, "petro").await;
+    close_chat(cluster, &petros_chat).await;
 
     // A backup moves the records so far into a segment; later ones are only in memory.
     let backup = cluster.dir().join("backup.qc").display().to_string();

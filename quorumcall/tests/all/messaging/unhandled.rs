@@ -12,7 +12,7 @@ use proto::api::v1::search_messages_request::Only;
 use proto::stored::v1 as stored;
 use test_support::ClusterPermit;
 
-use super::reads::{client_at, configure, leave_chat, receive, search, texts, transcript};
+use super::reads::{client_at, close_chat, configure, receive, search, texts, transcript};
 use crate::sites::bootstrap_sites;
 
 /// Submits a mail in the thread of `customer`. Returns its contact, unless it was dropped.
@@ -63,7 +63,7 @@ async fn unhandled_messages_are_listed_released_and_erased() {
     let [gateway, vera] = ["gateway", "vera"].map(|who| client_at(&cluster, who, 1));
     let missed = receive(&gateway, "web", "ivan", "Anyone there?").await;
     receive(&gateway, "web", "ivan", "Goodbye").await;
-    leave_chat(&gateway, "ivan").await;
+    close_chat(&cluster, &missed).await;
     receive(&gateway, "web", "maria", "Still waiting").await;
     assert_eq!(texts(&list(&vera, Only::Missed).await), ["Anyone there?"]);
 
@@ -92,8 +92,7 @@ async fn unhandled_messages_are_listed_released_and_erased() {
     for is_back in [false, true] {
         if is_back {
             receive(&gateway, "mail", "olena", "Hello again").await;
-            receive(&gateway, "web", "petro", "Hello again").await;
-            leave_chat(&gateway, "petro").await;
+            close_chat(&cluster, &receive(&gateway, "web", "petro", "Hello again").await).await;
         }
         for customer in ["olena", "petro"] {
             let text = "No such user".to_owned();

@@ -27,7 +27,9 @@ pub(super) fn configure(centre: &MailCentre) -> String {
 }
 
 pub(super) fn send(page: &Page<'_>, text: &str) {
-    page.fill("textbox", "Reply", text);
+    let name =
+        page.evaluate("document.querySelector('.panel--selected .composer textarea').ariaLabel");
+    page.fill("textbox", name.as_str().expect("the box has a name"), text);
     send_draft(page);
     page.wait_for_all(&[text]);
 }
@@ -93,6 +95,11 @@ fn parked_mail_continues_with_its_agent_after_the_loss_of_their_site() {
         assert_accessible(&marta);
         marta.screenshot("inbox-thread");
         assert_eq!(centre.original(&lviv, &request, "0").bytes(), b"4711");
+        marta.wait_for_value("olena@customer.test");
+        marta.evaluate(
+            "document.querySelector('.message:last-child [aria-label^=\"Reply:\"]').click()",
+        );
+        marta.wait_for_all(&["The customer does not receive this mail."]);
         send(&marta, "It is paid.");
         let paid = centre.servers.wait_for_mail("taras", "It is paid.");
         let text = paid.body_text(0).unwrap();
@@ -121,7 +128,7 @@ fn agent_forwards_and_writes_first_and_a_supervisor_clears_the_inbox() {
             "Re: Fwd: Refund",
             format!("In-Reply-To: <{}>\n\nNo fraud.", forwarded.message_id().unwrap()),
         );
-        marta.wait_for_all(&["No fraud."]);
+        marta.wait_for_all(&["No fraud.", "Side conversation"]);
         marta.click("button", "Reply");
         send(&marta, "It is approved.");
         let approval = centre.servers.wait_for_mail("olena", "It is approved.");

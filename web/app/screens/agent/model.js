@@ -18,6 +18,7 @@ import {describeChoices, ivrPathOf} from '../reports/ivr-choices.js'
  *   contact: string, last_seq: number, last_customer_seq: number, read_seq: number, deliveries: number,
  *   customer_typing_until: string | null, customer_left: boolean,
  *   failed_seq?: number, ended_unread?: boolean, returned_from?: string | null,
+ *   ended_waiting?: boolean, is_reply_mailed?: boolean, reassigned_by?: string,
  *   continues?: string | null, parked_until?: string | null, has_envelope?: boolean,
  * }} ConversationStatus `deliveries` counts the replies whose delivery has succeeded or failed.
  * @typedef {{
@@ -36,6 +37,7 @@ import {describeChoices, ivrPathOf} from '../reports/ivr-choices.js'
  * @typedef {{
  *   arrived_at: string | null, channel: string, queue: string, outcome: string, agent: string | null,
  *   disposition: string | null, notes: string, waited_ms: number, contact?: string, messages?: number,
+ *   voicemail?: boolean,
  * }} PastContact
  * @typedef {{url: string, framed: boolean, by_hand: boolean}} CrmPage
  * @typedef {{

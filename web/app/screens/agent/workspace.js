@@ -240,6 +240,8 @@ export class Workspace {
   async #updateConversation(interaction) {
     const status = this.session.state?.conversations?.find(({contact}) => contact === interaction.contact.contact)
     if (!status) return
+    // A reassigned conversation's entry has no counters.
+    if (status.reassigned_by) return interaction.conversation?.onReassigned(status.reassigned_by)
     interaction.conversationStatus = status
     if (!interaction.conversation) {
       const module = await lazy.conversation().catch(error => void reportFailure(error))

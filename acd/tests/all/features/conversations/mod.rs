@@ -1,6 +1,7 @@
 //! Written conversations: shared commands and fixtures.
 
 mod customers;
+mod import;
 mod inboxes;
 mod messages;
 mod partitions;
@@ -12,6 +13,7 @@ mod routing;
 mod set_aside;
 mod supervision;
 mod unread;
+mod waiting_chats;
 
 use acd::channel::Channel;
 use acd::config::QueueConfig;
@@ -42,7 +44,11 @@ fn support() -> QueueConfig {
 }
 
 fn scene() -> Scene {
-    let mut s = Scene::new();
+    scene_at(acd::level::LATEST)
+}
+
+fn scene_at(level: u32) -> Scene {
+    let mut s = Scene::at_level(level);
     s.put_queue(support());
     s
 }

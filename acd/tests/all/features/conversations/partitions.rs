@@ -9,8 +9,8 @@ use super::*;
 use crate::contacts::histories::restore;
 
 /// Returns a scene with a waiting chat from Kyiv, whose visitor's gateway at `site` is then lost.
-fn cut_off_at(site: &str) -> (Scene, String) {
-    let mut s = scene();
+fn cut_off_at(site: &str, level: u32) -> (Scene, String) {
+    let mut s = scene_at(level);
     let (id, _) = post(&mut s, receive(Channel::Chat, "t", "hello"));
     s.grant("desk", &[Role::Gateway], Some(site));
     renew(&mut s, "t");
@@ -22,7 +22,7 @@ fn cut_off_at(site: &str) -> (Scene, String) {
 #[test]
 fn visitor_keeps_place_through_a_partition() {
     for site in ["kyiv", "dnipro"] {
-        let (mut s, id) = cut_off_at(site);
+        let (mut s, id) = cut_off_at(site, acd::level::LATEST);
         let place = s.contact(&id).place();
         s.add_ready_agent("anna", "lviv", &[("support", 1)]);
         s.advance(Millis::minutes(30));
@@ -36,14 +36,17 @@ fn visitor_keeps_place_through_a_partition() {
 }
 
 #[test]
-fn visitor_who_does_not_return_is_lost() {
-    for site_returns in [false, true] {
-        let (mut s, id) = cut_off_at("kyiv");
+fn chat_of_a_visitor_who_does_not_return_is_requeued_from_level_7() {
+    for (level, site_returns) in [(6, false), (6, true), (7, false), (7, true)] {
+        let (mut s, id) = cut_off_at("kyiv", level);
         if site_returns {
             s.caught_up("kyiv");
         }
         s.advance(if site_returns { PRESENCE_DURATION } else { Millis::hours(1) });
-        assert_eq!(s.record(&id).outcome, Outcome::LostIngress);
+        match level {
+            6 => assert_eq!(s.record(&id).outcome, Outcome::LostIngress),
+            _ => assert_eq!((s.state(&id), conversation(&s, &id).customer_left), ("queued", true)),
+        }
     }
 }
 

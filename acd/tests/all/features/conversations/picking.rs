@@ -71,7 +71,7 @@ fn rule_sets_the_priority_and_limits_picking_to_its_skills() {
 
 #[test]
 fn missed_chat_can_be_answered() {
-    let mut s = scene();
+    let mut s = scene_at(6);
     let (missed, _) = post(&mut s, receive(Channel::Chat, "t", "hello"));
     s.advance(Millis::minutes(2));
     add_picker(&mut s, "boris");

@@ -37,12 +37,12 @@ fn chat_never_becomes_a_callback() {
     let second = s.apply_ok("desk", receive(Channel::Chat, "2", "hello"));
     assert_eq!(second, Reply::TurnedAway { why: RejectReason::Full });
     s.advance(wait_max);
-    assert_eq!(s.record(&id).outcome, Outcome::WaitedTooLong);
+    assert_eq!((s.state(&id), s.contact(&id).waits_as()), ("queued", Channel::Chat));
 }
 
 #[test]
-fn waiting_chat_ends_when_its_visitor_leaves() {
-    let mut s = scene();
+fn level_6_ends_a_waiting_chat_when_its_visitor_leaves() {
+    let mut s = scene_at(6);
     let [present, silent, left] =
         ["present", "silent", "left"].map(|key| post(&mut s, receive(Channel::Chat, key, "hi")).0);
     s.apply_ok("desk", C::Leave { inbox: inbox(), thread: thread("left") });
@@ -73,13 +73,18 @@ fn agent_sees_the_visitor_leave_and_return() {
 }
 
 #[test]
-fn transferred_chat_without_a_visitor_leaves_the_queue() {
-    let (mut s, id) = answered(Channel::Chat);
-    read(&mut s, &id);
-    s.advance(PRESENCE_DURATION);
-    s.transfer(&id, to_queue("support"));
-    s.advance(seconds(1));
-    assert_eq!(s.record(&id).outcome, Outcome::Abandoned);
+fn transferred_chat_without_a_visitor_waits_from_level_7() {
+    for level in [6, 7] {
+        let (mut s, id) = answered_at(level, Channel::Chat);
+        read(&mut s, &id);
+        s.advance(PRESENCE_DURATION);
+        s.transfer(&id, to_queue("support"));
+        s.advance(seconds(1));
+        match level {
+            6 => assert_eq!(s.record(&id).outcome, Outcome::Abandoned),
+            _ => assert!(conversation(&s, &id).customer_left),
+        }
+    }
 }
 
 #[test]

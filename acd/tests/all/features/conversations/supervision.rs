@@ -38,7 +38,11 @@ fn takeover_fences_the_previous_agent() {
     assert_eq!(s.refused("lead", assign(&id, "lead")).code(), "malformed");
     assert_eq!(s.refused("olena", assign(&id, "lead")).code(), "agent-unavailable");
     s.log_in("lead", "lviv");
+    let token = s.token(&id);
     s.apply_ok("lead", assign(&id, "lead"));
+    reload(&mut s);
+    let Conversation { reassigned_by, reassigned_token, .. } = conversation(&s, &id);
+    assert_eq!((reassigned_by.as_ref().unwrap().as_str(), *reassigned_token), ("lead", token.0));
     assert_eq!((s.state(&id), s.with(&id).as_deref()), ("connected", Some("lead")));
     assert_eq!(s.refused("anna", late).code(), "stale-token");
     s.apply_ok("lead", assign(&id, "anna"));
@@ -68,7 +72,7 @@ fn bulk_close_from_an_outdated_list_closes_nothing() {
 #[test]
 fn blocked_senders_mail_is_set_aside_until_the_block_ends() {
     let (mut s, id) = parked();
-    s.apply_ok("olena", C::Block { contact: contact(&id) });
+    s.apply_ok("olena", C::Block { contact: contact(&id), whole_sender: false });
     reload(&mut s);
     let (aside, _) = post(&mut s, receive(Channel::Email, "other", "spam"));
     assert_eq!((s.record(&aside).outcome, s.centre.pending_count()), (Outcome::Discarded, 0));
@@ -92,16 +96,34 @@ fn mail_with(key: &str, text: &str, attributes: &[(&str, &str)]) -> C {
 }
 
 #[test]
-fn block_applies_to_the_sender_instead_of_reply_to() {
-    let mut s = scene();
-    let spam =
-        |key, reply_to| mail_with(key, "spam", &[("from", reply_to), ("sender", "spam@x.test")]);
-    let (id, _) = post(&mut s, spam("one", CUSTOMER));
-    s.apply_ok("olena", C::Block { contact: contact(&id) });
-    let (aside, _) = post(&mut s, spam("two", "other@x.test"));
-    assert_eq!(s.record(&aside).outcome, Outcome::Discarded);
-    let (genuine, _) = post(&mut s, receive(Channel::Email, "three", "hello"));
-    assert!(s.centre.contact(&contact(&genuine)).is_some());
+fn block_silences_a_shared_sender_only_on_request() {
+    const FORM: &str = "form@shop.test";
+    let mails: [&[(&str, &str)]; 4] = [
+        &[("from", "spam@x.test"), ("sender", FORM)],
+        &[("from", CUSTOMER), ("sender", FORM)],
+        // A spammer may have named another person's address.
+        &[("from", "spam@x.test")],
+        &[("from", FORM)],
+    ];
+    let level = acd::level::RELIABLE_INTAKE;
+    for (level, blocked, whole_sender, expected) in [
+        (level, 0, false, [true, false, false, false]),
+        (level, 2, false, [true, false, true, false]),
+        (level, 3, false, [false, false, false, true]),
+        (level, 0, true, [true, true, false, true]),
+        (level - 1, 0, false, [true, true, false, true]),
+    ] {
+        let mut s = Scene::at_level(level);
+        s.put_queue(support());
+        let (id, _) = post(&mut s, mail_with("first", "spam", mails[blocked]));
+        s.apply_ok("olena", C::Block { contact: contact(&id), whole_sender });
+        reload(&mut s);
+        let is_set_aside = [0, 1, 2, 3].map(|index| {
+            let (id, _) = post(&mut s, mail_with(&format!("t{index}"), "hello", mails[index]));
+            s.centre.contact(&contact(&id)).is_none()
+        });
+        assert_eq!(is_set_aside, expected, "level {level}, mail {blocked}, {whole_sender}");
+    }
 }
 
 #[test]

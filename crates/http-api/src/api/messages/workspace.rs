@@ -39,9 +39,11 @@ struct NewReply {
     attachments: Vec<UploadedFile>,
     #[serde(default)]
     envelope: Envelope,
+    /// The e-mail that a reply answers, as its contact and sequence number, separated by a space.
+    parent: Option<String>,
 }
 
-/// The headers of an e-mail. By default, it answers the participant who wrote last.
+/// The headers of an e-mail. By default, it goes to the customer.
 #[derive(Default, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 struct Envelope {
@@ -128,13 +130,18 @@ pub(crate) fn session_section(sections: &Sections) -> (&'static str, Value) {
             "customer_left": conversation.customer_left,
             "failed_seq": conversation.failed_seq,
             "ended_unread": conversation.ended_unread,
+            "ended_waiting": conversation.ended_waiting,
+            "is_reply_mailed": section.mailed_contacts.contains(&conversation.contact),
             "returned_from": conversation.returned_from,
             "continues": conversation.continues,
             "parked_until": conversation.parked_until_ms.and_then(format_time),
             "has_envelope": conversation.has_envelope,
         })
     });
-    (api::AgentConversations::NAME, views.collect())
+    let reassigned = section.reassignments.iter().map(|reassignment| {
+        json!({ "contact": reassignment.contact, "reassigned_by": reassignment.supervisor })
+    });
+    (api::AgentConversations::NAME, views.chain(reassigned).collect())
 }
 
 async fn send(
@@ -142,9 +149,10 @@ async fn send(
     ResourceId(contact): ResourceId,
     body: Body,
 ) -> Result<Response<Body>, Problem> {
-    let NewReply { token, client_id, text, read, attachments, envelope } =
+    let NewReply { token, client_id, text, read, attachments, envelope, parent } =
         parse_message(body).await?;
-    let Envelope { to, cc, subject, forward: is_forward, forwarded: references } = envelope;
+    let Envelope { to, cc, subject, forward: is_forward, forwarded } = envelope;
+    let references = if is_forward { forwarded } else { Vec::from_iter(parent) };
     let mut content = stored::MessageContent {
         text,
         to,

@@ -16,6 +16,7 @@ mod records;
 mod search;
 mod threads;
 mod transcript;
+mod voicemail_access;
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -40,6 +41,7 @@ use tokio::sync::Semaphore;
 use tonic::{Code, Request, Response, Status};
 
 use self::records::MessageReader;
+pub(super) use self::voicemail_access::find_voicemail;
 use super::StateGauge;
 use crate::api::auth::permissions::AccessRule::AnyOf;
 use crate::api::auth::permissions::ScopePolicy::{Commands, Filtered, Irrelevant};
@@ -148,7 +150,23 @@ fn encode_section(centre: &Centre, agent: &acd::agent::Agent) -> Vec<u8> {
             ..conversation.into()
         }
     });
-    api::AgentConversations { conversations: conversations.collect() }.encode_to_vec()
+    let mailed = centre.tables().work_of(agent).filter(|it| centre.is_reply_mailed(&it.id));
+    let reassignments = agent.passed_on.iter().filter_map(|wrap_up| {
+        let conversation = centre.conversation(&wrap_up.contact);
+        let conversation = conversation.filter(|it| it.reassigned_token == wrap_up.token.0)?;
+        let id = conversation.reassigned_by.as_ref()?.as_str();
+        let as_agent = acd::ids::AgentId::new(id).ok().and_then(|id| centre.agent(&id));
+        Some(api::agent_conversations::Reassignment {
+            contact: wrap_up.contact.to_string(),
+            supervisor: as_agent.map_or(id, |it| it.config.name.as_str()).to_owned(),
+        })
+    });
+    api::AgentConversations {
+        conversations: conversations.collect(),
+        mailed_contacts: mailed.map(|it| it.id.to_string()).collect(),
+        reassignments: reassignments.collect(),
+    }
+    .encode_to_vec()
 }
 
 /// Validates a requested page size. 0 selects `default`.

@@ -175,8 +175,12 @@ fn is_missed_in_scope(
     contact: &ContactId,
 ) -> Result<bool, StorageError> {
     Ok(reader.closed_contact(contact)?.is_some_and(|record| {
-        matches!(record.outcome, Outcome::Abandoned | Outcome::WaitedTooLong | Outcome::Flushed)
-            && scope.is_record_visible(&record)
+        let is_missed = match record.outcome {
+            Outcome::Abandoned | Outcome::WaitedTooLong | Outcome::Flushed => true,
+            Outcome::Removed => record.answered.is_none(),
+            _ => false,
+        };
+        is_missed && scope.is_record_visible(&record)
     }))
 }
 

@@ -17,6 +17,7 @@ import {timer} from '../timer.js'
 import {dial} from '../toolbar.js'
 import {Composer} from './composer.js'
 import {customerMails} from './envelope.js'
+import {openKeptDraft, writtenBoxes} from './kept-draft.js'
 import {openParkDialog} from './park.js'
 import {ConversationState} from './state.js'
 import {findNumber} from './text.js'
@@ -33,6 +34,8 @@ export class Conversation {
   /** @type {ReturnType<typeof setTimeout> | undefined} */
   #typingTimer
   #receivesTyping = false
+  /** The supervisor who has taken the conversation from this agent, if any. */
+  #reassignedBy = ''
 
   /**
    * @param {import('../workspace.js').Workspace} workspace
@@ -51,6 +54,32 @@ export class Conversation {
 
   get #isInView() {
     return this.workspace.selected === this.interaction && !document.hidden && this.#transcript.showsLatest
+  }
+
+  /** Whether the agent can still write. */
+  get #isOpen() {
+    const {ended_unread: hasEnded, ended_waiting: acceptsReplies} = this.state.status
+    return this.interaction.contact.state !== 'wrap-up' && (!hasEnded || Boolean(acceptsReplies))
+  }
+
+  /** The action that shows the draft of a reassigned conversation, if it has one. */
+  get #draftAction() {
+    const content = this.state.draft.read()
+    if (!this.#reassignedBy || !writtenBoxes(content).length) return undefined
+    return {label: t('conversation-show-draft'), run: () => openKeptDraft(content)}
+  }
+
+  get #reassignmentText() {
+    const customer = isolate(customerName(this.interaction.contact))
+    return t('conversation-reassigned', {supervisor: isolate(this.#reassignedBy), customer})
+  }
+
+  /** @param {string} supervisor */
+  onReassigned(supervisor) {
+    if (this.#reassignedBy) return
+    this.#reassignedBy = supervisor
+    announce(this.#reassignmentText)
+    this.workspace.invalidate()
   }
 
   /** The number of new messages that the agent is not looking at. */
@@ -72,20 +101,25 @@ export class Conversation {
     if (state.typingMs) this.#typingTimer = setTimeout(workspace.invalidate, state.typingMs + 50)
   }
 
-  /** Deletes the draft of a contact that the agent no longer has, once its last replies are settled. */
+  /**
+   * Deletes the draft of a contact that the agent no longer has, once its last replies are settled. The draft of a
+   * reassigned contact stays until it expires, because the contact may return.
+   */
   async discardDraft() {
     const {outbox, draft} = this.state
     const wasSending = outbox.next
     await outbox.flush()
     if (wasSending && outbox.replies.some(({failure}) => failure))
       toast(t('conversation-lost-reply', {customer: isolate(customerName(this.interaction.contact))}), {tone: 'bad'})
-    draft.remove()
+    const action = this.#draftAction
+    if (action) toast(this.#reassignmentText, {tone: 'warn', action})
+    else draft.remove()
   }
 
   /** Resolves to whether the agent can end or transfer the conversation without losing a reply by accident. */
   async confirmRelease() {
     const {outbox, readReport} = this.state
-    if (this.interaction.contact.state === 'wrap-up' || this.state.status.ended_unread) return true
+    if (!this.#isOpen) return true
     await Promise.race([Promise.all([outbox.flush(), readReport]), delay(COUNTS_FOR_MS)])
     if (outbox.next) {
       toast(t('conversation-still-sending'), {tone: 'warn'})
@@ -150,7 +184,7 @@ export class Conversation {
   render() {
     const {state, interaction, composer} = this
     const {contact} = interaction
-    const isOpen = contact.state !== 'wrap-up' && !state.status.ended_unread
+    const isOpen = this.#isOpen
     const customer = contact.attributes.name || t('transcript-customer')
     composer.element.hidden = !isOpen
     composer.render()
@@ -158,8 +192,9 @@ export class Conversation {
       customer,
       notice: state.isEarlierIncomplete && t('transcript-earlier-incomplete'),
       typing: isOpen && state.typingMs > 0 && t('conversation-is-typing', {customer: isolate(customer)}),
-      event: state.status.customer_left ? t('conversation-left') : !isOpen && t('conversation-ended'),
+      event: this.#lastEvent(),
       onEdit: isOpen && (reply => composer.edit(reply)),
+      actions: isOpen && (message => composer.actionsOf(message)),
     })
     patch(this.#notice, this.#noticeContent())
     // Either the session or the transcript can be the first to report a message.
@@ -186,8 +221,22 @@ export class Conversation {
     }
   }
 
+  /** Returns the line below the last message: why the conversation has ended, or how a reply reaches the customer. */
+  #lastEvent() {
+    const {customer_left: hasLeft, is_reply_mailed: isMailed} = this.state.status
+    const {channel, attributes} = this.interaction.contact
+    if (this.#reassignedBy) return this.#reassignmentText
+    if (!hasLeft) return !this.#isOpen && t('conversation-ended')
+    if (!this.#isOpen || channel !== 'chat') return t('conversation-left')
+    const address = attributes.claimed_email
+    if (!address) return t('conversation-left-no-address')
+    return t(isMailed ? 'conversation-left-mailed' : 'conversation-left-not-mailed', {address: isolate(address)})
+  }
+
   #noticeContent() {
     const {error} = this.state
+    const action = this.#draftAction
+    if (action) return button(action.label, {small: true, onclick: action.run})
     if (error)
       return h(
         'p',

@@ -31,15 +31,19 @@ fn notes_stay_notes_until_the_agent_selects_reply() {
     let widget = open_chat(&centre, &chat.origin, "Hello");
     olha.click("button", "Answer");
     olha.click("button", "Internal note");
-    reply(&olha, "First note");
-    reply(&olha, "Second note");
+    let add_note = |text: &str| {
+        olha.fill("textbox", "Internal note", text);
+        olha.press("Enter");
+    };
+    add_note("First note");
+    add_note("Second note");
     agent_transcript(&olha, 3);
     widget.send("Anyone?");
     agent_transcript(&olha, 4);
     olha.reload();
-    reply(&olha, "Third note");
+    add_note("Third note");
     agent_transcript(&olha, 5);
-    olha.fill("textbox", "Reply", "Unfinished note");
+    olha.fill("textbox", "Internal note", "Unfinished note");
     olha.click("button", "Reply");
     olha.call("Input.insertText", json!({ "text": "Yes" }));
     olha.press("Enter");

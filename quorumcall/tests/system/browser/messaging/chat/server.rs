@@ -12,26 +12,24 @@ use crate::world::World;
 const SCRIPT_BYTES_MAX: usize = 40_000;
 
 #[test]
-fn visitor_who_left_loses_their_place_and_one_who_stays_keeps_it() {
-    let turn = ClusterPermit::acquire_idle();
+fn chat_that_its_visitor_ended_keeps_its_position_and_gets_a_reply() {
+    let _turn = ClusterPermit::acquire_idle();
     let centre = WebFixture::isolated("chat-presence");
-    apply(&centre.world, &[queues("10m")]);
+    apply(&centre.world, &[queues("10m"), agent("Olha", "shop")]);
     let [server] = start_gateways(&centre.world, ["kyiv"]);
-    let [first, gone, ends, last] = [1, 2, 3, 4].map(|host| Visitor::new(&server, host));
-    for visitor in [&first, &gone, &ends, &last] {
-        visitor.say("Hello");
-    }
-    let (_first_events, mut events) = (first.events(), last.events());
-    wait_for(&mut events, |event| event["status"]["position"] == 4);
+    let [ends, stays] = [1, 2].map(|host| Visitor::new(&server, host));
+    ends.say("Where is order 4711?");
     ends.submit("end", json!({}));
-    wait_for(&mut events, |event| event["status"]["position"] == 3);
+    stays.say("Hello");
+    wait_for(&mut stays.events(), |event| event["status"]["position"] == 2);
 
-    // The cluster is idle for the minute in which the presence expires.
-    drop(turn);
-    wait_for(&mut events, |event| event["status"]["position"] == 2);
-    let returned = wait_for(&mut gone.events(), |_| true);
-    assert_eq!((texts(&returned), string(&returned["status"]["stage"])), (vec!["Hello"], "idle"));
-    assert_eq!(wait_for(&mut first.events(), |_| true)["status"]["position"], 1);
+    let (olha, mut olha_events) = Agent::start(&centre.world, &server, "olha");
+    let offer = wait_for_offer(&mut olha_events);
+    olha.accept(&offer);
+    assert_eq!(texts(&olha.read(&offer, 0)), ["Where is order 4711?"]);
+    olha.reply(&offer, "On its way");
+    let returned = wait_for(&mut ends.events(), |event| texts(event).contains(&"On its way"));
+    assert_eq!(string(&returned["status"]["stage"]), "idle");
 }
 
 #[test]
@@ -70,8 +68,8 @@ fn visitors_are_isolated_and_limited() {
     let [server] = start_gateways(world, ["kyiv"]);
     check_script_and_origins(&server);
     check_invalid_input(&server);
-    check_claims_grant_no_access(world, &server);
     check_long_gap_is_filled(world, &server);
+    check_claims_grant_no_access(world, &server);
     check_limits(&server);
 
     close_queue(world);

@@ -36,6 +36,10 @@ fn missed_chat_is_answered_linked_and_taken_over() {
     widget.wait_for_text("ended");
 
     let olha = centre.start_agent("olha", &chat.gateway);
+    olha.click("button", "Answer");
+    olha.wait_for_all(&["The customer has left, and gave no address"]);
+    olha.click("button", "End chat");
+    olha.click("button", "Complete");
     olha.click("button", "Inbox");
     olha.click("button", "Closed");
     olha.click("button", "Reopen");
@@ -59,9 +63,13 @@ fn missed_chat_is_answered_linked_and_taken_over() {
     desk.fill("textbox", "Internal note", "Offer a voucher");
     desk.evaluate(SUBMIT_DIALOG);
     olha.wait_for_all(&["Offer a voucher"]);
+    olha.fill("textbox", "Reply", "A voucher is");
     desk.screenshot("inbox-whisper");
     desk.click("button", "Take over");
     desk.evaluate(SUBMIT_DIALOG);
+    olha.wait_for_all(&["reassigned your conversation"]);
+    olha.click("button", "Show my draft");
+    olha.wait_for_script("document.querySelector('dialog textarea').value === 'A voucher is'");
     widget.wait_for_text("Lead");
     assert_eq!(widget.transcript(3)[2], "Sorry that we missed you");
 
