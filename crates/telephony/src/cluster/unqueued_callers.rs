@@ -1,14 +1,18 @@
 //! The callers who have not reached a queue, and the reports that the cluster still needs of them.
 //!
 //! No call waits for a report. Each caller has at most one report in flight, which keeps them in
-//! order. Reports stay in memory, because an erasure could not reach a file on a stopped gateway.
-//! If they are lost, the continuity report lists their outage as an unknown interval.
+//! order. Callers who were turned away are also kept in a [journal](super::caller_journal), so that
+//! they survive a restart.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::path::Path;
 use std::time::Duration;
 
 use proto::stored::v1::{CallerReport, CallerState, Enqueue};
 use tokio::time::Instant;
+use upstream::service_health::ServiceRegistry;
+
+use super::caller_journal::CallerJournal;
 
 /// The most callers that are tracked: over a day without a quorum, at one call a second.
 const CALLERS_MAX: usize = 100_000;
@@ -20,7 +24,8 @@ const HANDOVER_TIME: Duration = Duration::from_secs(5);
 
 struct UnqueuedCaller {
     channel: String,
-    /// The state is unspecified while there is nothing to report.
+    /// The state is unspecified while there is nothing to report. The duration and the age are
+    /// those from before this process tracked the caller.
     report: CallerReport,
     arrived: Instant,
     ended: Option<Instant>,
@@ -36,6 +41,36 @@ struct UnqueuedCaller {
 }
 
 impl UnqueuedCaller {
+    fn new(channel: &str, report: CallerReport) -> Self {
+        let now = Instant::now();
+        Self {
+            channel: channel.to_owned(),
+            report,
+            arrived: now,
+            ended: None,
+            last_seen: now,
+            sent: None,
+            is_in_flight: false,
+            may_be_registered: false,
+            is_unconfirmed: false,
+            has_deferred_hang_up: false,
+        }
+    }
+
+    /// Returns the report with its current duration and age.
+    fn current_report(&self) -> CallerReport {
+        let now = Instant::now();
+        let happened = self.ended.unwrap_or(now);
+        let add = |earlier: u64, time: Duration| {
+            earlier.saturating_add(time.as_millis() as u64).min(acd::limits::DURATION_MAX.0)
+        };
+        CallerReport {
+            duration_ms: add(self.report.duration_ms, happened - self.arrived),
+            age_ms: add(self.report.age_ms, now - happened),
+            ..self.report.clone()
+        }
+    }
+
     fn end(&mut self, state: CallerState, at: Instant) {
         if self.ended.is_none() {
             self.report.set_state(state);
@@ -51,6 +86,8 @@ pub(crate) struct UnqueuedCallers {
     in_flight: usize,
     /// The calls that ended for lack of a quorum, and that the cluster has not recorded yet.
     rejected: BTreeSet<String>,
+    /// The copy of those calls on disk, unless the connector has no state directory.
+    journal: Option<CallerJournal>,
     /// The number of such calls since [`Self::take_rejections`].
     new_rejections: u64,
     /// The cluster's latest known log index.
@@ -60,11 +97,24 @@ pub(crate) struct UnqueuedCallers {
 }
 
 impl UnqueuedCallers {
+    /// Loads the callers whom an earlier connector with `state_dir` turned away. Blocks on I/O.
+    pub fn open(state_dir: Option<&Path>, services: &ServiceRegistry) -> Self {
+        let Some(dir) = state_dir else { return Self::default() };
+        let (journal, reports) = CallerJournal::open(dir.join("callers"), services.clone());
+        let mut loaded = Self { journal: Some(journal), ..Self::default() };
+        for report in reports {
+            let call = report.call.clone();
+            let caller = UnqueuedCaller::new("", report);
+            loaded.rejected.insert(call.clone());
+            loaded.callers.insert(call, UnqueuedCaller { ended: Some(caller.arrived), ..caller });
+        }
+        loaded
+    }
+
     /// Tracks the caller on `channel`, who has entered a flow or is about to be enqueued as `call`.
     pub fn track(&mut self, channel: &str, call: Enqueue, state: CallerState) {
-        let now = Instant::now();
         let earlier = self.callers.remove(&call.contact);
-        self.rejected.remove(&call.contact);
+        self.forget(&call.contact);
         if self.callers.len() >= CALLERS_MAX {
             return tracing::error!(channel, "caller not tracked: too many unreported callers");
         }
@@ -78,16 +128,9 @@ impl UnqueuedCallers {
             ..CallerReport::default()
         };
         let caller = UnqueuedCaller {
-            channel: channel.to_owned(),
-            report,
-            arrived: now,
-            ended: None,
-            last_seen: now,
-            sent: None,
             is_in_flight: earlier.is_some_and(|it| it.is_in_flight),
             may_be_registered: earlier.is_some_and(|it| it.may_be_registered),
-            is_unconfirmed: false,
-            has_deferred_hang_up: false,
+            ..UnqueuedCaller::new(channel, report)
         };
         self.callers.insert(call.contact, caller);
     }
@@ -111,15 +154,39 @@ impl UnqueuedCallers {
         match caller.report.state() {
             CallerState::Left if !caller.may_be_registered => self.forget(call),
             CallerState::Abandoned | CallerState::TurnedAway | CallerState::RefusedToCarrier => {
-                self.new_rejections += u64::from(self.rejected.insert(call.to_owned()));
+                let is_new = self.rejected.insert(call.to_owned());
+                self.new_rejections += u64::from(is_new);
+                if let Some(journal) = self.journal.as_mut().filter(|_| is_new) {
+                    journal.save(&caller.current_report());
+                }
             }
             _ => {}
+        }
+    }
+
+    /// Marks a caller who is leaving a flow as unserved, so that the final report creates a record.
+    pub fn mark_unserved(&mut self, call: &str) {
+        let Some(caller) = self.callers.get_mut(call).filter(|it| it.ended.is_none()) else {
+            return;
+        };
+        let marked = acd::text::Attributes::new(&caller.report.attributes)
+            .and_then(|it| it.with_prepended(acd::record::LEFT_FLOW_ATTRIBUTE, "yes"));
+        match marked {
+            Ok(marked) => {
+                caller.report.attributes = marked.as_bytes().to_vec().into();
+                // The report is due even if the cluster never received the registration.
+                caller.may_be_registered = true;
+            }
+            Err(error) => tracing::warn!(call, %error, "failed to list an unserved IVR caller"),
         }
     }
 
     pub fn forget(&mut self, call: &str) {
         self.callers.remove(call);
         self.rejected.remove(call);
+        if let Some(journal) = &mut self.journal {
+            journal.remove(call);
+        }
     }
 
     /// Returns the number of rejected callers that the cluster has not recorded yet.
@@ -184,10 +251,7 @@ impl UnqueuedCallers {
         }
         self.in_flight += 1;
         (caller.sent, caller.is_in_flight, caller.may_be_registered) = (Some(now), true, true);
-        let happened = caller.ended.unwrap_or(now);
-        let millis = |time: Duration| (time.as_millis() as u64).min(acd::limits::DURATION_MAX.0);
-        let (duration_ms, age_ms) = (millis(happened - caller.arrived), millis(now - happened));
-        Some(CallerReport { duration_ms, age_ms, ..caller.report.clone() })
+        Some(caller.current_report())
     }
 
     /// Handles the response to `report`, which is repeated unless `is_final`. Returns whether a
@@ -257,6 +321,38 @@ mod tests {
         assert_eq!(deliver(&mut callers), None, "the renewal is in flight");
         callers.on_response(&renewal, true);
         assert_eq!(deliver(&mut callers), Some(CallerState::Left));
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn rejected_caller_survives_restarts_until_committed() {
+        let dir = tempfile::tempdir().unwrap();
+        let start = || {
+            let mut callers = UnqueuedCallers::open(Some(dir.path()), &ServiceRegistry::default());
+            callers.is_supported = true;
+            callers
+        };
+        let mut callers = start();
+        callers.known_index = 7;
+        let call = Enqueue { contact: "c".into(), queue: "support".into(), ..Enqueue::default() };
+        callers.track("line", call, CallerState::Unspecified);
+        advance(Duration::from_secs(30)).await;
+        let ended = Instant::now();
+        advance(Duration::from_secs(5)).await;
+        callers.end("c", CallerState::TurnedAway, ended);
+        for is_committed in [false, true] {
+            drop(callers);
+            callers = start();
+            assert_eq!(callers.unreported(), 1);
+            assert_eq!(callers.review(|_, _| false), ["c"]);
+            let report = callers.take_report("c").unwrap();
+            assert_eq!(report.state(), CallerState::TurnedAway);
+            assert_eq!((report.duration_ms, report.known_index), (30_000, 7));
+            assert_eq!(report.queue.as_deref(), Some("support"));
+            assert!(report.age_ms >= 5_000, "{report:?}");
+            callers.on_response(&report, is_committed);
+        }
+        drop(callers);
+        assert_eq!(std::fs::read_dir(dir.path().join("callers")).unwrap().count(), 0);
     }
 
     #[test]

@@ -220,7 +220,10 @@ impl Connector {
             admission: Admission::new(Instant::now()),
             drill: DrillState::default(),
             lost_calls: LostCalls::default(),
-            unqueued: UnqueuedCallers::default(),
+            unqueued: UnqueuedCallers::open(
+                config.recordings.upload_journal.as_deref(),
+                &config.services,
+            ),
             calls: BTreeMap::new(),
             owners: ChannelOwners::default(),
             consultations: HashMap::new(),
