@@ -268,6 +268,14 @@ pub const RESCUE_WITHIN: Millis = Millis::minutes(60);
 /// The time for which a connector at a rescued site may reconnect before its newly interrupted
 /// calls also become rescue callbacks.
 pub const RESCUE_GRACE: Millis = Millis::seconds(10);
+/// The default delay of a rescue after a connector has confirmed the call's loss. It leaves the
+/// caller time to redial.
+pub const RESCUE_CONFIRMED_AFTER: Millis = Millis::seconds(30);
+/// The default delay of a rescue after a connector has fallen silent. It exceeds a gateway's
+/// restart and a reboot.
+pub const RESCUE_SILENT_AFTER: Millis = Millis::minutes(5);
+/// The default time without a quorum before a site enters island mode.
+pub const ISLAND_AFTER: Millis = Millis::seconds(10);
 /// The head start of a customer whose conversation was interrupted. It exceeds any real wait, but
 /// not the head start of a strict priority.
 pub const INTERRUPTED_HEAD_START: Millis = DURATION_MAX;

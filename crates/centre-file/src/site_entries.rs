@@ -47,10 +47,10 @@ pub struct SiteEntry {
     /// The cost of an agent's hour, for the cost per contact.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub hourly_rate: Option<HourlyRate>,
-    /// How long the site's callers wait after its loss until they are called back. Default: until
-    /// an operator starts the rescue.
+    /// How long interrupted callers wait until they are called back, or never. The default depends
+    /// on the failure.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub rescue_after: Option<Duration>,
+    pub rescue_after: Option<RescueAfter>,
 }
 
 /// A numbering plan, such as `numbers = { country = "380" }`. Omitted values default to those of
@@ -110,6 +110,10 @@ pub struct ReturnAfter(pub ReturnMode);
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct IslandAfter(pub Option<Millis>);
 
+/// The delay before rescue callbacks: a duration such as `"2m"`, or `"never"`.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub struct RescueAfter(pub Option<Millis>);
+
 const BY_HAND: &str = "by-hand";
 const NEVER: &str = "never";
 
@@ -161,12 +165,24 @@ impl<'de> Deserialize<'de> for IslandAfter {
     }
 }
 
+impl Serialize for RescueAfter {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        IslandAfter(self.0).serialize(serializer)
+    }
+}
+
+impl<'de> Deserialize<'de> for RescueAfter {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        deserialise_duration_or(NEVER, deserializer).map(Self)
+    }
+}
+
 impl SiteEntry {
     /// Converts a configured site to its file entry, with all fields set.
     pub(super) fn from_object(site: &WholeSite) -> Self {
         let WholeSite {
             config,
-            options: SiteOptions { island, numbers, hourly_rate, rescue_after },
+            options: SiteOptions { island, numbers, hourly_rate, rescue_after, never_rescues },
         } = site;
         let SiteConfig { id, name, return_mode, leader_priority } = config;
         Self {
@@ -177,7 +193,10 @@ impl SiteEntry {
             island: island.map(|after| IslandAfter(Some(after))),
             numbers: numbers.as_ref().map(NumbersEntry::from_config),
             hourly_rate: hourly_rate.map(HourlyRate),
-            rescue_after: rescue_after.map(Duration),
+            rescue_after: match never_rescues {
+                true => Some(RescueAfter(None)),
+                false => rescue_after.map(|delay| RescueAfter(Some(delay))),
+            },
         }
     }
 
@@ -194,8 +213,10 @@ impl SiteEntry {
             hourly_rate: self.hourly_rate.map(|rate| rate.0),
             rescue_after: self
                 .rescue_after
-                .map(|it| it.in_range("`rescue_after` in ms", Millis::ZERO))
+                .and_then(|after| after.0)
+                .map(|it| Duration(it).in_range("`rescue_after` in ms", Millis::ZERO))
                 .transpose()?,
+            never_rescues: self.rescue_after == Some(RescueAfter(None)),
         };
         Ok(WholeSite { config: config.normalise()?, options })
     }

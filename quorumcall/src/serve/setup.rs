@@ -128,14 +128,13 @@ fn first_configuration(settings: &SiteSettings, zone: &Zone) -> Result<Vec<Comma
     );
     let file = CentreFile::parse(&text).map_err(invalid_settings)?;
     let mut commands = file.to_commands(now()).map_err(invalid_settings)?;
-    commands.retain_mut(|command| {
-        let Command::Config(ConfigCommand::Put(put)) = command else { return true };
-        if let Object::Settings(settings) = &mut put.object {
+    for command in &mut commands {
+        if let Command::Config(ConfigCommand::Put(put)) = command
+            && let Object::Settings(settings) = &mut put.object
+        {
             settings.options.web_owned.extend(EditableKind::ALL);
         }
-        // The bootstrap has created the site.
-        !matches!(put.object, Object::Site(_))
-    });
+    }
     Ok(commands)
 }
 

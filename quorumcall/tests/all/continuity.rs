@@ -29,6 +29,7 @@ stranded_for = "STRANDED"
 [[site]]
 id = "kyiv"
 name = "Kyiv"
+rescue_after = "never"
 [[site]]
 id = "lviv"
 name = "Lviv"
@@ -203,16 +204,7 @@ fn report_accounts_for_every_interrupted_caller() {
     operator.watch_until(&REPORT, |it| it["totals"]["by_outcome"]["open"]["contacts"] == 4);
     kyiv.call("second-try", "support", Some(2));
     wait_for_contacts(&operator, "queued", 1);
-    operator.run_ok(&[
-        "site",
-        "failover",
-        "dnipro",
-        "--unplanned",
-        "--callback",
-        "--reason",
-        "fire",
-        "--yes",
-    ]);
+    operator.run_ok(&["site", "failover", "dnipro", "--unplanned", "--reason", "fire", "--yes"]);
     let expected = json!([
         ["redials", "redialled", "handled"],
         ["talks", "called-back", "handled"],
@@ -269,7 +261,7 @@ fn report_accounts_for_every_interrupted_caller() {
     assert_eq!([&report["totals"]["contacts"], &report["totals"]["served"]], [6, 3]);
     assert_eq!(report["backups"]["last"]["read_back"], true);
     assert!(subjects_at_risk(&report, "no-backup").is_empty());
-    assert_eq!(subjects_at_risk(&report, "no-rescue"), ["dnipro", "kyiv"]);
+    assert_eq!(subjects_at_risk(&report, "no-rescue"), ["kyiv"]);
 
     let [auditor, team_lead] = ["auditor", "team-lead"].map(|name| {
         cluster.identity(&principal(name)).expect("an identity");

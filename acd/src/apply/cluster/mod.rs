@@ -1,5 +1,6 @@
 //! Log time, membership, site states and recovery.
 
+mod continuity_defaults;
 pub(crate) mod joining;
 mod links;
 mod log;

@@ -160,9 +160,11 @@ impl Centre {
         if self.sites.get(slot).state != SiteState::Lost {
             self.on_site_lost(slot);
         }
+        // The operator's decision overrides the default, but not the site's `rescue_after`.
+        let is_default = self.has_default_rescue(slot);
         let lost = self.sites.get_mut(slot);
         lost.island_until = None;
-        lost.rescue = lost.rescue.filter(|rescue| rescue.started || rescue.due.is_some());
+        lost.rescue = lost.rescue.filter(|it| it.started || it.due.is_some() && !is_default);
         self.abort_callback_attempts(&gone);
         if self.supports_level(level::INGRESS_FAILOVER) {
             // Nodes may take 20 s to detect a lost connector, and a live connector as long to fail
@@ -270,6 +272,7 @@ impl Centre {
             let site = self.sites.get_mut(slot);
             site.island_until =
                 site.island_until.map(|until| if is_back { soon } else { until.min(soon) });
+            self.review_default_rescues(slot);
         }
         if !before.is_out() && state.is_out() && self.supports_level(level::SAFE_DRAINS) {
             self.bump_other_site_revisions(slot);

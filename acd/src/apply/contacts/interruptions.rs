@@ -83,6 +83,10 @@ impl Centre {
             self.strand(slot);
             self.extend_rescue(principal);
         }
+        // Another site's connector knows only that the agent's leg has ended.
+        if self.contacts.try_get(slot).is_some_and(|contact| contact.ingress == *principal) {
+            self.confirm_call_lost(slot);
+        }
         self.on_call_interrupted(slot);
         Ok(Reply::Done)
     }

@@ -1,8 +1,9 @@
 //! The timing of [rescues](super::rescue).
 //!
 //! An automatic rescue is due `rescue_after` after its call's interruption, whatever the state of
-//! the site's nodes. Each site has one timer, for its earliest call. Below feature level 6, the
-//! timer runs from the loss of the site, and stops when the site returns.
+//! the site's nodes, or else at its [default time](super::rescue_defaults). Each site has one timer,
+//! for its earliest call. Below feature level 6, the timer runs from the loss of the site, and stops
+//! when the site returns.
 
 use alloc::vec::Vec;
 
@@ -93,39 +94,69 @@ impl Centre {
         true
     }
 
-    /// Rescues the calls that have been interrupted for their site's `rescue_after`. Returns the
-    /// time at which the next call is due.
+    /// Returns the site's `rescue_after`, unless automatic rescues are disabled.
+    fn rescue_delay(&self, site: Slot<Site>) -> Option<Millis> {
+        let options = &self.sites.get(site).options;
+        options.rescue_after.filter(|_| !options.never_rescues)
+    }
+
+    /// Rescues the calls that are due. Returns the time at which the next call is due.
     fn rescue_overdue_calls(&mut self, site: Slot<Site>) -> Option<LogTime> {
-        let (delay, now) = (self.sites.get(site).options.rescue_after?, self.clocks.now);
+        let (delay, now) = (self.rescue_delay(site), self.clocks.now);
+        if delay.is_none() && !self.has_default_rescue(site) {
+            return None;
+        }
         if self.is_site_drilled(site) {
-            return Some(now.plus(delay.max(limits::RESCUE_GRACE)));
+            return Some(now.plus(delay.unwrap_or(Millis::ZERO).max(limits::RESCUE_GRACE)));
         }
         let due = |slot: &Slot<Contact>| {
             let contact = self.contacts.get(*slot);
             // An accepted call has no event for the loss of its connector.
             let offered = contact.stage.engagement().map(|with| with.offered);
-            interrupted_since(contact).or(offered).map_or(now, |since| since.plus(delay))
+            let since = interrupted_since(contact).or(offered);
+            match delay {
+                Some(delay) => Some(since.map_or(now, |since| since.plus(delay))),
+                None => self.default_rescue_time(site, *slot, since.unwrap_or(contact.arrived)),
+            }
+        };
+        let is_overdue = |slot: &Slot<Contact>| {
+            // Calls that were confirmed together are rescued together.
+            let is_batched = delay.is_none() && self.loss_confirmed_at(*slot).is_some();
+            let horizon = if is_batched { now.plus(REPORT_BATCH_TIME) } else { now };
+            due(slot).is_some_and(|due| due <= horizon)
         };
         let (overdue, later): (Vec<_>, Vec<_>) =
-            self.rescue_candidates(site).into_iter().partition(|slot| due(slot) <= now);
-        let next = later.iter().map(due).min();
+            self.rescue_candidates(site).into_iter().partition(is_overdue);
+        let next = later.iter().filter_map(due).min();
         self.rescue_calls(&overdue);
         next
     }
 
-    /// Schedules the rescue of an interrupted call, if its site has the `rescue_after` option.
+    /// Schedules the rescue of an interrupted call, unless an operator must decide.
     pub(crate) fn schedule_automatic_rescue(&mut self, slot: Slot<Contact>) {
         let contact = self.contacts.get(slot);
         let site = self.site_of_connector(&contact.ingress);
         let Some(site) = site.and_then(|id| self.sites.find(id.as_str())) else { return };
-        let Some(delay) = self.sites.get(site).options.rescue_after else { return };
-        if !self.tracks_continuity() || self.is_site_drilled(site) || !self.can_be_rescued(slot) {
+        if !self.tracks_continuity() || !self.can_be_rescued(slot) {
             return;
         }
         let now = self.clocks.now;
         // A conversation may have been orphaned earlier by the loss of its agent.
         let since = interrupted_since(contact).filter(|_| !contact.stage.is_live()).unwrap_or(now);
-        let due = since.plus(delay).max(now.plus(REPORT_BATCH_TIME.min(delay).max(Millis(1))));
+        let due = match self.rescue_delay(site) {
+            Some(_) if self.is_site_drilled(site) => return,
+            Some(delay) => {
+                since.plus(delay).max(now.plus(REPORT_BATCH_TIME.min(delay).max(Millis(1))))
+            }
+            None if !self.has_default_rescue(site) => return,
+            None if self.sites.get(site).rescue.is_some_and(|rescue| rescue.started) => {
+                return self.schedule_rescue(site);
+            }
+            None => match self.default_rescue_time(site, slot, since) {
+                Some(due) => due.max(now.plus(REPORT_BATCH_TIME)),
+                None => return,
+            },
+        };
         let until = due.plus(limits::RESCUE_WITHIN);
         let rescue = &mut self.sites.get_mut(site).rescue;
         let rescue = rescue.get_or_insert(Rescue { until, due: None, started: false });
@@ -156,7 +187,7 @@ impl Centre {
         self.sites.get_mut(site).rescue = kept.map(|rescue| Rescue { started: false, ..rescue });
     }
 
-    fn is_site_drilled(&self, site: Slot<Site>) -> bool {
+    pub(super) fn is_site_drilled(&self, site: Slot<Site>) -> bool {
         self.running_drill().is_some_and(|drill| drill.site() == self.sites.get(site).id())
     }
 }

@@ -121,11 +121,16 @@ impl Centre {
             CallerState::Present => return self.register_caller(&call, caller),
             CallerState::Left => {
                 self.unregister_caller(&call);
+                self.record_unserved_flow_caller(&call, &caller, happened);
                 return Ok(Reply::Done);
             }
             CallerState::Interrupted => {
                 if earlier.is_none_or(|earlier| earlier.contact.is_none()) {
                     self.strand_caller(&call, caller)?;
+                }
+                let id = self.features.continuity.caller(&call).and_then(|it| it.contact.as_ref());
+                if let Some(slot) = id.and_then(|id| self.contacts.find(id.as_str())) {
+                    self.confirm_call_lost(slot);
                 }
                 return Ok(Reply::Done);
             }
@@ -140,6 +145,28 @@ impl Centre {
         self.append_history(slot, None, HistoryEvent::Plain(event));
         self.close_unanswered(slot, ending);
         Ok(Reply::Done)
+    }
+
+    /// Writes a record for an identifiable caller who left a flow unserved. The record has its own
+    /// id, because the dial plan may still enqueue the call.
+    fn record_unserved_flow_caller(
+        &mut self,
+        call: &ContactId,
+        caller: &RegisteredCaller,
+        left: LogTime,
+    ) {
+        let is_unserved = self.supports_level(crate::level::UNSERVED_CUSTOMERS)
+            && caller.attributes.value(crate::record::LEFT_FLOW_ATTRIBUTE).is_some()
+            && crate::record::customer(Channel::Voice, &caller.attributes).is_some();
+        if is_unserved
+            && let Ok(id) = ContactId::new(&alloc::format!("{call}.flow"))
+            && !self.is_known_contact(&id)
+            && let Ok(new) = self.describe_caller(&id, caller)
+        {
+            let slot = self.create_caller_contact(new, caller);
+            self.entry.late.backdated = Some((slot, left));
+            self.close_unanswered(slot, Ending::Discarded);
+        }
     }
 
     /// Closes a call whose enqueue was committed although its connector had given up on it.

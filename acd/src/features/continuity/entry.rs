@@ -89,6 +89,8 @@ pub(crate) struct RecoveryNotes {
     pub visitor_site: Option<SiteId>,
     /// Whether the history shows that the rescued customer's own site served them too.
     pub is_double_call: bool,
+    /// When the connector confirmed that its PBX had lost the call.
+    pub confirmed_lost: Option<LogTime>,
 }
 
 #[derive(Clone)]
@@ -128,7 +130,8 @@ stored_messages! {
     RegisteredCaller { ingress, queue, attributes, known_index, contact; arrived as arrived_ms }
     RecoveryNotes {
         early_redial, was_rescued, awaits_screening, diallers, visitor_site, is_double_call;
-        early_redial_until as early_redial_until_ms, separated as separated_ms
+        early_redial_until as early_redial_until_ms, separated as separated_ms,
+        confirmed_lost as confirmed_lost_ms
     }
     ContinuityEntry { id, caller, notes, running; until as until_ms }
 }

@@ -9,6 +9,7 @@ import {h, icon, patch} from '../../core/dom.js'
 import {t} from '../../core/i18n.js'
 import {quorumOf} from './centre.js'
 import {alarmMeaning, notices} from './notices.js'
+import {interruptedSite, openRescue} from './rescue.js'
 import {isOnDuty} from './scope.js'
 import {apiPath, formValue, urlOf} from './shared.js'
 import {applyOption} from './workforce/apply-option.js'
@@ -63,6 +64,13 @@ function nextStep(context, {queue, site, alarms}, option) {
       onclick: () => applyOption(context, option),
     })
   }
+  const interrupted = interruptedSite(alarms[0])
+  if (interrupted)
+    return button([t('dashboard-rescue-review'), icon('arrow-right')], {
+      key: 'rescue',
+      kind: 'primary',
+      onclick: () => openRescue(context, interrupted).catch(toastError),
+    })
   if (queue)
     return stepLink(
       t('dashboard-find-agents'),

@@ -4,6 +4,7 @@ pub mod callers;
 mod early_redial;
 mod redial;
 mod rescue;
+mod rescue_defaults;
 mod rescue_rules;
 
 use acd::command::{Enqueue, SiteCommand, WorkCommand};

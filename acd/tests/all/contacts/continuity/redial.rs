@@ -88,8 +88,8 @@ fn crashed_pbx_frees_the_agent_and_keeps_places() {
     dial(&mut s, "talking-again", 1, "lviv");
     s.complete_transferred("anna", "talking");
     assert_eq!(serve_all(&mut s, "anna"), ["talking-again", "waiting-again", "new"]);
-    s.advance(Millis::minutes(5));
-    assert_eq!(s.record("gone").outcome, Outcome::LostIngress);
+    s.advance(acd::limits::RESCUE_CONFIRMED_AFTER);
+    assert_eq!(serve_all(&mut s, "anna"), ["gone"]);
 }
 
 #[test]

@@ -36,6 +36,15 @@ pub(super) fn rescuing_after(delay: Millis) -> Scene {
     s
 }
 
+/// Creates a centre in which only an operator rescues Kyiv's callers.
+pub(super) fn never_rescuing() -> Scene {
+    let mut s = centre();
+    let config = SiteConfig::new(site("kyiv"), label("kyiv"));
+    let options = SiteOptions { never_rescues: true, ..SiteOptions::default() };
+    s.apply_ok("olena", Put::new(WholeSite { config, options }));
+    s
+}
+
 fn fail_attempt(s: &mut Scene, why: BridgeFailure) {
     let (connector, token) = (s.contact("cut").ingress.to_string(), s.token("cut"));
     let contact = contact("cut");
@@ -44,7 +53,7 @@ fn fail_attempt(s: &mut Scene, why: BridgeFailure) {
 
 #[test]
 fn conversations_are_called_first_then_waiting_callers_in_order() {
-    let mut s = centre();
+    let mut s = never_rescuing();
     s.put_queue(QueueConfig {
         channels: Channels::of(&[Channel::Voice]),
         ..queue_config("billing")

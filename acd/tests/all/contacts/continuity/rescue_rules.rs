@@ -10,7 +10,7 @@ use acd::record::Outcome;
 use acd::reply::Verdict;
 use acd::time::Millis;
 
-use super::rescue::rescuing_after;
+use super::rescue::{never_rescuing, rescuing_after};
 use super::{call_from, centre, dial, number, rescue, serve_all};
 use crate::cluster::recovery::recovered;
 use crate::contacts::histories::restore;
@@ -84,11 +84,11 @@ fn claim_cancels_the_rescue_and_a_later_loss_starts_anew() {
 
 #[test]
 fn operator_rescues_the_callers_of_a_rebooted_site() {
-    let mut s = centre();
+    let mut s = never_rescuing();
     add_two_callers(&mut s);
     reboot(&mut s);
     s.advance(Millis::minutes(30));
-    assert!(!is_rescued(&s, "waiting"), "automatic rescue is opt-in");
+    assert!(!is_rescued(&s, "waiting"), "the site has opted out");
     dial(&mut s, "new", 3, "kyiv");
     rescue(&mut s, "kyiv");
     assert_eq!(["talking", "waiting", "new"].map(|id| is_rescued(&s, id)), [true, true, false]);

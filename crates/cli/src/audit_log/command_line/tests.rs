@@ -59,7 +59,7 @@ fn commands() -> Vec<(Command, &'static str)> {
         (SiteCommand::CancelDrain { site: site(), expected }.into(), "site cancel-drain lviv"),
         (
             SiteCommand::DeclareLost { site: site(), expected }.into(),
-            "site failover lviv --unplanned",
+            "site failover lviv --unplanned --no-callback",
         ),
         (SiteCommand::Return { site: site(), expected }.into(), "site return lviv"),
         (role(NodeRole::Voter), "node promote 2"),

@@ -62,8 +62,16 @@ pub(super) fn run_action(
     let SitePlanArgs { site, expected, consent } = args;
     let conversation = ClusterConnection::open(options)?;
     let (freshness, found) = impact::read(&conversation, site, true)?;
-    let leaves_callbacks = matches!(action, SiteAction::DeclareLost { .. })
-        && read_cluster_linearizable(&conversation)?.version >= CALLBACK_TAKEOVER_LEVEL;
+    let feature_level = match action {
+        SiteAction::DeclareLost { .. } => read_cluster_linearizable(&conversation)?.version,
+        _ => 0,
+    };
+    let leaves_callbacks = feature_level >= CALLBACK_TAKEOVER_LEVEL;
+    // An older cluster cannot rescue callers, but its site must still be declared lost.
+    let action = match (1..level::CONTINUITY).contains(&feature_level) {
+        true => SiteAction::DeclareLost { rescue: false },
+        false => action,
+    };
     // Preview the deadline as if it were now, since future calls are unknown.
     let command = action.with_deadline(DEADLINE_MIN).command(site.clone(), found.revision);
     let forecast = Preview::request_with_horizon(&conversation, [&command], DEADLINE_MIN);
@@ -73,7 +81,7 @@ pub(super) fn run_action(
         plan.consequences.extend(prediction_without(&conversation, site.as_str()));
     }
     if matches!(action, SiteAction::DeclareLost { rescue: true })
-        && read_cluster_linearizable(&conversation)?.version >= level::CALLER_CONTINUITY
+        && feature_level >= level::CALLER_CONTINUITY
     {
         plan.restrict_to_interrupted_calls(forecast.as_ref());
     }

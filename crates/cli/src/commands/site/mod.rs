@@ -120,9 +120,12 @@ pub struct SiteFailoverArgs {
     #[arg(long)]
     pub unplanned: bool,
     /// Call the lost site's waiting and talking callers back from another site, in their queue
-    /// positions.
+    /// positions. This is the default.
     #[arg(long, requires = "unplanned")]
     pub callback: bool,
+    /// Do not call the lost site's callers back.
+    #[arg(long, requires = "unplanned", conflicts_with = "callback")]
+    pub no_callback: bool,
     /// Show progress until the site is drained. Ctrl-C stops waiting but does not cancel the drain.
     #[arg(long, conflicts_with = "unplanned")]
     pub wait: bool,
@@ -165,8 +168,8 @@ impl Noun for SiteVerb {
                 (plan, action, *wait)
             }
             Self::CancelDrain(plan) => (plan, SiteAction::CancelDrain, false),
-            Self::Failover(SiteFailoverArgs { plan, unplanned: true, callback, .. }) => {
-                (plan, SiteAction::DeclareLost { rescue: *callback }, false)
+            Self::Failover(SiteFailoverArgs { plan, unplanned: true, no_callback, .. }) => {
+                (plan, SiteAction::DeclareLost { rescue: !no_callback }, false)
             }
             Self::Failover(SiteFailoverArgs { plan, unplanned: false, wait, .. }) => {
                 let action = SiteAction::Failover {

@@ -461,7 +461,8 @@ fn planned_failover_of_lost_site_names_unplanned() {
 #[test]
 fn site_is_declared_lost_and_returns() {
     let node = TestNode::start();
-    let give_up = ["site", "failover", "kyiv", "--unplanned", "--reason", "fire", "--yes"];
+    let give_up =
+        ["site", "failover", "kyiv", "--unplanned", "--no-callback", "--reason", "fire", "--yes"];
     let output = node.run(&give_up);
     assert_eq!(output.error(), "E-PRECONDITION");
     assert!(
@@ -518,9 +519,9 @@ fn rescue_plan_warns_about_islands_and_sends_the_rescue() {
     let node = TestNode::start();
     mark_suspect(&node);
     let failover = ["site", "failover", "kyiv", "--unplanned", "--reason", "fire"];
-    let plain = node.run(&[&failover[..], &["--dry-run"]].concat()).assert_ok();
-    assert!(plain.out.contains("add --callback"), "{}", plain.out);
-    let rescue = node.run(&[&failover[..], &["--callback", "--yes"]].concat()).assert_ok();
+    let plain = node.run(&[&failover[..], &["--no-callback", "--dry-run"]].concat()).assert_ok();
+    assert!(plain.out.contains("omit --no-callback"), "{}", plain.out);
+    let rescue = node.run(&[&failover[..], &["--yes"]].concat()).assert_ok();
     assert!(rescue.out.contains("if the site is only partitioned"), "{}", rescue.out);
     let site = SiteId::new("kyiv").expect("a slug");
     assert_eq!(sent(&node), [SiteCommand::Rescue { site, expected: CURRENT_REVISION }.into()]);

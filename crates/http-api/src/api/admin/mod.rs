@@ -9,7 +9,9 @@ mod audit;
 mod channels;
 mod erasure;
 mod keys;
+mod mail_imports;
 mod nodes;
+mod rescue;
 mod setup;
 
 use hyper::StatusCode;
@@ -58,7 +60,9 @@ pub(super) fn routes() -> Vec<Route> {
         channels::routes(),
         erasure::routes(),
         keys::routes(),
+        mail_imports::routes(),
         nodes::routes(),
+        rescue::routes(),
         setup::routes(),
     ];
     all.into_iter().flatten().collect()

@@ -195,6 +195,8 @@ fn read_settings(connection: &ClusterConnection) -> Result<Settings, Failure> {
             |it| matches!(it, Object::Principal(principal) if principal.site.as_ref() == Some(site)),
         )
     };
+    let default_rescue = (config.feature_level >= acd::level::DEFAULT_RESCUE)
+        .then_some(acd::limits::RESCUE_SILENT_AFTER);
     let mut found = Settings::default();
     for object in objects() {
         match object {
@@ -209,7 +211,9 @@ fn read_settings(connection: &ClusterConnection) -> Result<Settings, Failure> {
                 site: site.config.id.to_string(),
                 has_ingress: has_ingress(&site.config.id),
                 island_ms: site.options.island.map(|it| it.0),
-                rescue_after_ms: site.options.rescue_after.map(|it| it.0),
+                rescue_after_ms: (site.options.rescue_after.or(default_rescue))
+                    .filter(|_| !site.options.never_rescues)
+                    .map(|it| it.0),
             }),
             _ => {}
         }

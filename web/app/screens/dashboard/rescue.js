@@ -1,0 +1,55 @@
+/** The dialog that lists a lost site's callers, and calls them back. */
+
+import {openDialog} from '../../components/dialog.js'
+import {toast} from '../../components/toast.js'
+import {change, get} from '../../core/api.js'
+import {h} from '../../core/dom.js'
+import {isolate, joinParts} from '../../core/format.js'
+import {t} from '../../core/i18n.js'
+
+/** @typedef {import('../../api-types.js').Contact} Contact */
+
+const PAGE_SIZE = 1000
+
+/** Returns the site whose callers an alarm is about, if any. @param {{id: string} | undefined} alarm */
+export const interruptedSite = alarm => /^callers-interrupted:(.+)$/.exec(alarm?.id ?? '')?.[1]
+
+/** Returns whether a customer was on the line. @param {Contact} contact */
+const isCaller = ({channel, state, waits_as}) =>
+  ['voice', 'callback', 'outgoing'].includes(channel) &&
+  !['wrap-up', 'scheduled'].includes(state) &&
+  (waits_as ?? channel) !== 'callback'
+
+/** @param {string} site @returns {Promise<Contact[]>} */
+async function listCallers(site) {
+  const callers = []
+  let cursor
+  do {
+    /** @type {{contacts: Contact[], next_cursor?: string | null}} */
+    const page = await get('/v1/contacts', {site, limit: PAGE_SIZE, cursor})
+    callers.push(...page.contacts.filter(isCaller))
+    cursor = page.next_cursor
+  } while (cursor)
+  return callers
+}
+
+/** @param {import('./index.js').ActionContext} context @param {string} site */
+export async function openRescue({user, signal}, site) {
+  const callers = await listCallers(site)
+  const rows = callers.map(({contact, attributes, queue}) =>
+    h('li', null, joinParts([isolate(attributes?.from ?? contact), queue])),
+  )
+  const mayRescue = user.roles.includes('operator')
+  const reason = t('dashboard-rescue-submit')
+  await openDialog({
+    title: t('dashboard-rescue-title', {site: isolate(site)}),
+    body: [h('p', null, t('dashboard-rescue-warning')), h('ol', null, rows)],
+    note: !mayRescue && t('dashboard-rescue-needs-operator'),
+    submitLabel: mayRescue && reason,
+    signal,
+    async onSubmit() {
+      await change('POST', `/v1/admin/sites/${encodeURIComponent(site)}/rescue`, {reason})
+      toast(t('dashboard-rescue-started'))
+    },
+  })
+}
