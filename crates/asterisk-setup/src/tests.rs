@@ -502,7 +502,8 @@ fn freepbx_endpoints_gain_options_in_an_included_file() {
     host.write("etc/pjsip.endpoint_custom_post.conf", "");
     let before = host.snapshot();
     host.run("--site kyiv");
-    let section = ".\n\n[carrier](+type=endpoint)\nrtp_timeout = 30\nallow_transfer = no\n";
+    let section =
+        "\n[carrier](+TEMPLATES=include&type=endpoint)\nrtp_timeout = 30\nallow_transfer = no\n";
     assert!(host.read(ADDITIONS).ends_with(section), "{}", host.read(ADDITIONS));
     let include = "\n#include pjsip-quorumcall-endpoints.conf\n";
     assert_eq!(host.read("etc/pjsip.endpoint_custom_post.conf"), include);
@@ -513,4 +514,22 @@ fn freepbx_endpoints_gain_options_in_an_included_file() {
     host.write("etc/pjsip.endpoint.conf", phone);
     host.run("");
     assert!(!host.path(ADDITIONS).exists(), "the trunk was deleted");
+}
+
+#[test]
+fn deleted_freepbx_trunk_leaves_later_trunks_their_options() {
+    let host = Host::new(&FREEPBX);
+    let trunk = |name: &str| format!("[{name}]\ntype=endpoint\noutbound_auth={name}\n");
+    let includes = "#include pjsip_custom.conf\n#include pjsip.endpoint.conf\n\
+                    #include pjsip.endpoint_custom_post.conf\n";
+    host.write("etc/pjsip.conf", includes);
+    host.write("etc/pjsip.endpoint.conf", &[trunk("old"), trunk("new")].concat());
+    host.write("etc/pjsip.endpoint_custom_post.conf", "");
+    host.run("--site kyiv");
+
+    host.write("etc/pjsip.endpoint.conf", &trunk("new"));
+    let read = |name| cli::import::read_asterisk_section(&host.path("etc"), "pjsip.conf", name);
+    let kept = read("new").unwrap().expect("the trunk exists");
+    assert!(kept.contains(&("send_connected_line".into(), "no".into())), "{kept:?}");
+    assert_eq!(read("old").unwrap(), None);
 }
