@@ -11,12 +11,12 @@
 use std::ffi::OsString;
 use std::fs::{self, File, Metadata, OpenOptions, Permissions, TryLockError};
 use std::io::{self, ErrorKind, Seek, Write};
-use std::os::fd::AsFd;
+use std::os::fd::{AsFd, AsRawFd};
 use std::os::unix::fs::{FileTypeExt, MetadataExt, OpenOptionsExt, PermissionsExt, fchown};
 use std::path::{Path, PathBuf};
 
 use ring::rand::{SystemRandom, generate};
-use rustix::fs::{FileType, Mode, fchmod, fstat};
+use rustix::fs::{AtFlags, CWD, FileType, Mode, fchmod, fstat, linkat};
 use rustix::process::{getegid, geteuid, getgroups};
 use xxhash_rust::xxh3::xxh3_128;
 
@@ -159,6 +159,26 @@ fn create_unnamed_file(directory: &Path) -> io::Result<File> {
     Ok(file)
 }
 
+/// Creates a file in `directory` that disappears when it is closed, unless its [`descriptor_path`]
+/// is linked first. Returns `None` if the file system, such as NFS, does not support that.
+#[cfg(target_os = "linux")]
+fn create_linkable_file(directory: &Path, mode: u32) -> Option<File> {
+    use rustix::fs::OFlags;
+
+    let flags = OFlags::TMPFILE | OFlags::RDWR | OFlags::CLOEXEC;
+    let file = File::from(rustix::fs::open(directory, flags, Mode::from_raw_mode(mode)).ok()?);
+    descriptor_path(&file).exists().then_some(file)
+}
+
+#[cfg(not(target_os = "linux"))]
+fn create_linkable_file(_directory: &Path, _mode: u32) -> Option<File> {
+    None
+}
+
+fn descriptor_path(file: &File) -> PathBuf {
+    format!("/proc/self/fd/{}", file.as_raw_fd()).into()
+}
+
 fn create_new(path: &Path, mode: u32) -> io::Result<File> {
     OpenOptions::new().read(true).write(true).create_new(true).mode(mode).open(path)
 }
@@ -202,7 +222,13 @@ enum CommitMode {
     /// The data is written directly to the target.
     Direct,
     /// The data is written to a temporary file, which then replaces the target atomically.
-    Rename { temporary: PathBuf, target: PathBuf },
+    Rename {
+        temporary: PathBuf,
+        target: PathBuf,
+        /// The empty, locked file at `temporary`, if the data is in an unnamed file. A killed process
+        /// then leaves no data behind.
+        placeholder: Option<File>,
+    },
     /// The data is copied into the target on commit, because a rename would lose the target's hard
     /// links or owner, or is not permitted.
     Overwrite(File),
@@ -306,7 +332,16 @@ impl Output {
         let file = create_new(&temporary, mode)?;
         // A file system without locks only loses the protection against concurrent writers.
         let _ = file.try_lock();
-        Ok(Self { file, commit: CommitMode::Rename { temporary, target: target.to_owned() } })
+        let (file, placeholder) = match create_linkable_file(parent(target), mode) {
+            Some(unnamed) => {
+                // Takes over the lock when it replaces the placeholder.
+                let _ = unnamed.try_lock();
+                (unnamed, Some(file))
+            }
+            None => (file, None),
+        };
+        let target = target.to_owned();
+        Ok(Self { file, commit: CommitMode::Rename { temporary, target, placeholder } })
     }
 
     /// Returns whether data is written directly to the target, in which case it cannot be read
@@ -344,8 +379,15 @@ impl Output {
                 Err(error) if error.kind() == ErrorKind::InvalidInput => Ok(()),
                 synced => synced,
             },
-            CommitMode::Rename { temporary, target } => {
+            CommitMode::Rename { temporary, target, placeholder } => {
                 self.file.sync_all()?;
+                if placeholder.is_some() {
+                    fs::remove_file(&temporary)?;
+                    let unnamed = descriptor_path(&self.file);
+                    linkat(CWD, unnamed, CWD, temporary.as_path(), AtFlags::SYMLINK_FOLLOW)?;
+                    // Persists the link count.
+                    self.file.sync_all()?;
+                }
                 fs::rename(temporary, &target)?;
                 let directory = parent(target).to_owned();
                 self.commit = CommitMode::Direct;

@@ -65,6 +65,21 @@ fn uncommitted_output_changes_nothing_and_excludes_other_writers() {
 }
 
 #[test]
+#[cfg(target_os = "linux")]
+fn unfinished_output_is_in_no_named_file() {
+    let directory = tempfile::tempdir().unwrap();
+    let file = directory.path().join("contacts.csv");
+    let mut output = Output::create(&file).unwrap();
+    output.write_all(b"+380441234567").unwrap();
+    // A process that is killed now leaves these files.
+    let sizes = fs::read_dir(directory.path()).unwrap().map(|it| it.unwrap().metadata().unwrap());
+    assert_eq!(sizes.map(|found| found.len()).sum::<u64>(), 0);
+    output.commit().unwrap();
+    assert_eq!(fs::read_to_string(&file).unwrap(), "+380441234567");
+    assert_eq!(fs::read_dir(directory.path()).unwrap().count(), 1);
+}
+
+#[test]
 fn unrelated_part_file_is_kept() {
     let directory = tempfile::tempdir().unwrap();
     let [file, part] = ["file", "file.part"].map(|name| directory.path().join(name));
