@@ -194,6 +194,7 @@ stored_commands! {
         Reattach { contacts => limited_contacts }
         Move { contact, to }
         Remove { contact }
+        Dismiss { queue, contacts }
         BridgeFailedBecause { contact, token, why }
         WithdrawCallback { contact }
         Overhear { contact, phone, how }
@@ -468,6 +469,7 @@ stored_commands! {
         PutWebhook { config, secret, expected }
         DeleteWebhook { webhook, expected }
         ReportWebhook { webhook, sender, progress }
+        ReplayWebhook { webhook }
     }
 }
 

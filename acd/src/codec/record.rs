@@ -286,6 +286,7 @@ impl Stored<Option<v1::amendment::What>> for Amended {
             Self::Passage(chunk) => wire::What::Passage(chunk.to_stored()),
             Self::WrappedUp(agent) => wire::What::WrappedUp(agent.to_stored()),
             Self::ServedOnIsland => wire::What::ServedOnIsland(true),
+            Self::Dismissed => wire::What::Dismissed(true),
             Self::Script(progress) => wire::What::Script((&**progress).into()),
         })
     }
@@ -310,6 +311,7 @@ impl Stored<Option<v1::amendment::What>> for Amended {
             }
             wire::What::WrappedUp(agent) => Self::WrappedUp(AgentId::new(&agent)?),
             wire::What::ServedOnIsland(_) => Self::ServedOnIsland,
+            wire::What::Dismissed(_) => Self::Dismissed,
             wire::What::Script(progress) => {
                 Self::Script(Stored::from_stored(progress, "Amendment.script")?)
             }

@@ -70,6 +70,7 @@ fn amendments_round_trip() {
         Amended::Notes(samples::notes()),
         Amended::WrappedUp(samples::agent()),
         Amended::ServedOnIsland,
+        Amended::Dismissed,
         Amended::Script(Box::new(ScriptProgress {
             script: ScriptId::new("offer").unwrap(),
             revision: crate::ids::Revision(2),

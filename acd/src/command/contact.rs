@@ -155,6 +155,13 @@ pub enum ContactCommand {
         /// The destination queue.
         to: QueueId,
     },
+    /// Dismisses closed contacts from the list of unserved customers. Sent by a supervisor.
+    Dismiss {
+        /// A queue that all the contacts visited. The receiving node checks this in their records.
+        queue: QueueId,
+        /// Up to [`DISMISSALS_MAX`](crate::record::DISMISSALS_MAX) closed contacts.
+        contacts: Vec<ContactId>,
+    },
     /// Removes an unanswered contact. Sent by a supervisor.
     Remove {
         /// The unanswered contact to remove from its queue.

@@ -339,6 +339,14 @@ fn contact_metadata(command: &ContactCommand) -> CommandMetadata<'_> {
         C::Move { contact, .. } => {
             scoped_admin_metadata("contact move", level::BASE, &[Supervisor]).with_subject(contact)
         }
+        C::Dismiss { queue, contacts } => {
+            let metadata =
+                scoped_admin_metadata("contact dismiss", level::UNSERVED_CUSTOMERS, &[Supervisor]);
+            match &contacts[..] {
+                [contact] => metadata.with_subject(contact),
+                _ => metadata.with_subject(Subject::Queue(queue)),
+            }
+        }
         C::Remove { contact } => {
             scoped_admin_metadata("contact remove", level::BASE, &[Supervisor])
                 .with_subject(contact)

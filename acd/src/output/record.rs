@@ -27,6 +27,12 @@ use crate::{level, limits};
 
 released_names!(record);
 
+/// The maximum number of contacts in one dismissal.
+pub const DISMISSALS_MAX: usize = 500;
+/// The contact attribute that marks a caller who left an IVR flow unserved. Such a call never
+/// entered its queue, so its outcome is [`Outcome::Discarded`], which no statistics count.
+pub const LEFT_FLOW_ATTRIBUTE: &str = "left_flow";
+
 /// Reason why a contact was rejected on arrival.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 #[repr(u8)]
@@ -502,6 +508,8 @@ pub enum Amended {
     Nps(u8),
     /// Script answers given after the contact closed, which replace those in its record.
     Script(Box<ScriptProgress>),
+    /// A supervisor dismissed the contact from the list of unserved customers.
+    Dismissed,
 }
 
 /// State of a logged-in agent.

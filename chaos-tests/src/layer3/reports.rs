@@ -21,6 +21,9 @@ pub struct Reports {
     pub queues: Value,
     /// `message search` for all customers' messages.
     pub messages: Value,
+    /// `report contacts --call-back`.
+    #[serde(default)]
+    pub unserved: Value,
 }
 
 /// Returns the elements of an array, or none for any other value.

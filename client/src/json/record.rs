@@ -149,7 +149,8 @@ pub struct Amendment {
 
 impl Amendment {
     /// Converts a stored amendment to its JSON form. Returns `None` for an amendment from a newer
-    /// release, or for history and script answers, which the record already includes.
+    /// release, for history and script answers, which the record already includes, and for a
+    /// dismissal, which the audit log shows.
     pub fn of(stored: &stored::Amendment) -> Option<Self> {
         use stored::amendment::What;
         let nothing = Self::default();
@@ -164,7 +165,11 @@ impl Amendment {
             What::PassedOut(number) => Self { passed_out: Some(number), ..nothing },
             What::Recording(reference) => Self { recording: Some(reference), ..nothing },
             What::Notes(notes) => Self { notes: Some(notes), ..nothing },
-            What::Passage(_) | What::WrappedUp(_) | What::ServedOnIsland(_) | What::Script(_) => {
+            What::Passage(_)
+            | What::WrappedUp(_)
+            | What::ServedOnIsland(_)
+            | What::Script(_)
+            | What::Dismissed(_) => {
                 return None;
             }
         })

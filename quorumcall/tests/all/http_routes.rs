@@ -47,8 +47,12 @@ const EXPECTED_ROLES: &str = "
     GET    /v1/admin/channels              viewer supervisor operator admin gateway
     POST   /v1/admin/channels/{channel}/secret
     POST   /v1/admin/channels/{channel}/test
+    GET    /v1/admin/mail-imports
+    POST   /v1/admin/mail-imports/{inbox}
+    POST   /v1/webhooks/{webhook}/replay   admin
     GET    /v1/admin/nodes                 viewer supervisor operator admin gateway
     POST   /v1/admin/join-tokens
+    POST   /v1/admin/sites/{site}/rescue
     GET    /v1/admin/setup                 viewer supervisor operator admin
     POST   /v1/config/import
     GET    /v1/contacts                    viewer supervisor operator admin gateway
@@ -65,6 +69,7 @@ const EXPECTED_ROLES: &str = "
     POST   /v1/contacts/{contact}/listen
     POST   /v1/contacts/{contact}/move
     POST   /v1/contacts/{contact}/remove
+    POST   /v1/contacts/{contact}/dismiss
     GET    /v1/offers                      viewer supervisor operator admin gateway
     GET    /v1/queues                      viewer supervisor operator admin gateway wallboard
     GET    /v1/queues/{queue}              viewer supervisor operator admin gateway wallboard
@@ -106,7 +111,7 @@ const EXPECTED_ROLES: &str = "
     POST   /v1/reviews/{review}/resolve    supervisor
     POST   /v1/reviews/{review}/close      supervisor
     GET    /v1/reports/quality             viewer supervisor operator admin gateway
-    GET    /v1/contacts/{contact}/voicemail listener
+    GET    /v1/contacts/{contact}/voicemail viewer supervisor operator admin listener
     GET    /v1/contacts/{contact}/messages viewer supervisor operator admin gateway
     GET    /v1/contacts/{contact}/original viewer supervisor operator admin gateway
     POST   /v1/contacts/{contact}/release  supervisor

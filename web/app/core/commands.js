@@ -12,7 +12,8 @@ const NAMED = new Set(
   identity-bind identity-unbind
   identity-invite identity-delete-password identity-revoke identity-issue identity-key-add
   identity-key-revoke choose-a-password sign-in sign-out webhook-add webhook-remove contact-show
-  contact-move contact-remove contact-export customer-show customer-export customer-erase
+  webhook-replay inbox-import inbox-skip-import
+  contact-dismiss contact-move contact-remove contact-export customer-show customer-export customer-erase
   report-contacts recording-play alarm-acknowledge announcement-post announcement-withdraw
   snapshot-check-failed snapshot-discard snapshot-restore snapshot-resume
   snapshot-save drill-run identity-reactivate elevate agent-teams site-delete site-return
@@ -20,7 +21,7 @@ const NAMED = new Set(
   queue-callbacks principal-limit campaign-create campaign-set campaign-pause campaign-resume campaign-reset campaign-add
   campaign-end campaign-delete campaign-export dnc-add dnc-remove dnc-import dnc-delete inbox-delete message-release
   conversation-whisper conversation-assign conversation-close customer-block customer-unblock customer-name
-  customer-link customer-unlink
+  customer-change customer-link customer-unlink
   agent-set-pin agent-clear-pin correct-pin incorrect-pin
   channel-put channel-delete channel-set-secret gateway-enrol
   score-card-put score-card-delete quality-policy-put quality-policy-delete review-open review-score

@@ -12,6 +12,14 @@ contacts-empty-detail = Try fewer words, a longer period or fewer filters. Conta
 contacts-deleted = Contacts that closed before { $date } have been deleted under the retention policy.
 contacts-exporting = Preparing the export…
 contacts-call = Call
+contacts-write = Write
+contacts-dismiss = Dismiss
+contacts-dismiss-named = Dismiss { $name }
+contacts-dismiss-reason = Reason
+contacts-dismiss-hint = Recorded in the audit log. The customer leaves the list without a call or reply.
+contacts-dismissed = Entry dismissed
+contacts-stranded = Customers waiting without a connection at { $site }: { $count }
+contacts-outcome-left-flow = Left the IVR
 
 contacts-record = Contact
 contacts-read-transcript = Read transcript

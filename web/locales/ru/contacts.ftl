@@ -12,6 +12,14 @@ contacts-empty-detail = Попробуйте меньше слов, более �
 contacts-deleted = Обращения, завершённые до { $date }, удалены по истечении срока хранения.
 contacts-exporting = Готовим экспорт…
 contacts-call = Позвонить
+contacts-write = Написать
+contacts-dismiss = Убрать
+contacts-dismiss-named = Убрать из списка: { $name }
+contacts-dismiss-reason = Причина
+contacts-dismiss-hint = Записывается в журнал аудита. Клиент исчезнет из списка без звонка или ответа.
+contacts-dismissed = Запись убрана
+contacts-stranded = Клиенты, ожидающие без связи на площадке { $site }: { $count }
+contacts-outcome-left-flow = Выход из IVR
 
 contacts-record = Обращение
 contacts-read-transcript = Читать переписку

@@ -12,6 +12,14 @@ contacts-empty-detail = Спробуйте менше слів, довший п�
 contacts-deleted = Звернення, завершені до { $date }, видалено згідно зі строком зберігання.
 contacts-exporting = Готуємо експорт…
 contacts-call = Подзвонити
+contacts-write = Написати
+contacts-dismiss = Вилучити
+contacts-dismiss-named = Вилучити зі списку: { $name }
+contacts-dismiss-reason = Причина
+contacts-dismiss-hint = Записується в журнал аудиту. Клієнт зникне зі списку без дзвінка чи відповіді.
+contacts-dismissed = Запис вилучено
+contacts-stranded = Клієнти, які чекають без зв’язку на майданчику { $site }: { $count }
+contacts-outcome-left-flow = Вихід з IVR
 
 contacts-record = Звернення
 contacts-read-transcript = Читати листування

@@ -5,7 +5,7 @@ import {setTimeZone} from '../../app/core/format.js'
 import {amend} from '../../app/screens/contacts/contact.js'
 import {contactsCsv} from '../../app/screens/contacts/csv.js'
 import {Search} from '../../app/screens/contacts/search.js'
-import {dialUrl} from '../../app/screens/contacts/table.js'
+import {dialUrl, writeUrl} from '../../app/screens/contacts/unserved.js'
 import {Directory} from '../../app/screens/reports/directory.js'
 
 process.env.TZ = 'Pacific/Kiritimati'
@@ -115,4 +115,18 @@ test('notes and dispositions include changes made after closing', () => {
 test('only a phone number can be called back', () => {
   assert.equal(dialUrl(CONTACT, directory), '/#call=%2B380441234567&queue=billing')
   assert.equal(dialUrl({...CONTACT, attributes: {from: 'anonymous'}}, directory), null)
+  const voicemail = {...CONTACT, queue: 'inbox', attributes: {from: '+380441234567', voicemail: '8'}}
+  assert.equal(dialUrl(voicemail, directory), '/#call=%2B380441234567')
+})
+
+test('an unserved customer with an address gets a link to a new e-mail', () => {
+  assert.equal(writeUrl({...CONTACT, attributes: {from: 'a@example.com'}}), '/#write=a%40example.com')
+  assert.equal(writeUrl({...CONTACT, attributes: {claimed_email: 'b@example.com'}}), '/#write=b%40example.com')
+  assert.equal(writeUrl(CONTACT), null)
+})
+
+test('the list to call back covers all days', () => {
+  const {period} = new Search(new URLSearchParams('call_back=true&time=today'), directory, ARRIVED)
+  assert.equal(Date.parse(period.from), 0)
+  assert.ok(Date.parse(period.to) > ARRIVED)
 })

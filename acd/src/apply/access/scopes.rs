@@ -108,7 +108,9 @@ impl Centre {
     /// agent.
     fn covers_destination(&self, scope: &Scope, command: &Command) -> bool {
         match command {
-            Command::Contact(ContactCommand::Move { to, .. }) => scope.has_queue(to),
+            Command::Contact(
+                ContactCommand::Move { to: queue, .. } | ContactCommand::Dismiss { queue, .. },
+            ) => scope.has_queue(queue),
             Command::Config(ConfigCommand::MoveAgent {
                 agent,
                 queues,

@@ -86,6 +86,7 @@ impl Centre {
             ContactCommand::Reattach { contacts } => self.reattach(principal, &contacts),
             ContactCommand::Move { contact, to } => self.move_contact(&contact, &to),
             ContactCommand::Remove { contact } => self.remove_contact(&contact),
+            ContactCommand::Dismiss { contacts, .. } => self.dismiss_contacts(contacts),
             ContactCommand::Update { contact, priority, queue, attributes } => {
                 self.update_contact(principal, &contact, priority, queue.as_ref(), &attributes)
             }

@@ -55,6 +55,7 @@ pub(super) fn contacts() -> Vec<ContactCommand> {
         C::Reattach { contacts: vec![held(None), held(Some(TOKEN)), held(Some(OfferToken(0)))] },
         C::Move { contact: contact.clone(), to: queue() },
         C::Remove { contact: contact.clone() },
+        C::Dismiss { queue: queue(), contacts: vec![contact.clone()] },
         C::BridgeFailedBecause {
             contact: contact.clone(),
             token: TOKEN,

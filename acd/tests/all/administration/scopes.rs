@@ -99,6 +99,31 @@ fn agent_scope_follows_home_site() {
 }
 
 #[test]
+fn supervisor_dismisses_closed_contacts_of_own_queues() {
+    use acd::record::{Amended, Record};
+    let mut s = scene();
+    let dismiss = |name: &str, ids: &[&str]| ContactCommand::Dismiss {
+        queue: queue(name),
+        contacts: ids.iter().map(|id| contact(id)).collect(),
+    };
+    for (id, queue) in [("b1", "billing"), ("b2", "billing"), ("l1", "loans")] {
+        s.call(id, queue, "kyiv");
+    }
+    s.hang_up("b1", "kyiv");
+    s.hang_up("l1", "kyiv");
+    s.apply_ok("olena", limit("vera", queues(&["billing"])));
+    assert_eq!(s.refused("vera", dismiss("loans", &["l1"])).code(), "out-of-scope");
+    assert_eq!(s.refused("vera", dismiss("billing", &["b1", "b2"])).code(), "wrong-state");
+    assert_eq!(s.refused("vera", dismiss("billing", &[])).code(), "out-of-range");
+    s.apply_ok("vera", dismiss("billing", &["b1"]));
+    let dismissed = s.records.iter().filter_map(|record| match record {
+        Record::Amendment(it) if it.what == Amended::Dismissed => Some(it.contact.as_str()),
+        _ => None,
+    });
+    assert_eq!(dismissed.collect::<Vec<_>>(), ["b1"]);
+}
+
+#[test]
 fn supervisor_manages_contacts_of_own_queues_and_agents() {
     let mut s = scene();
     let remove = |id: &str| ContactCommand::Remove { contact: contact(id) };

@@ -36,6 +36,7 @@ impl Model {
             | ContactCommand::LeaveQueue { .. }
             | ContactCommand::FinishFlow { .. } => unreachable!("the model has no PBX state"),
             ContactCommand::ReportIvrSession { .. } => unreachable!("the model has no IVR"),
+            ContactCommand::Dismiss { .. } => unreachable!("the model has no stored records"),
             ContactCommand::ReportCaller { .. } | ContactCommand::ScreenRescues { .. } => {
                 unreachable!("the model has no complete telephone numbers")
             }

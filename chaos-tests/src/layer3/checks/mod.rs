@@ -7,6 +7,7 @@ mod recovery;
 mod service;
 #[cfg(test)]
 mod tests;
+mod unserved;
 
 use std::fmt;
 
@@ -15,6 +16,7 @@ use super::plan::FaultKind;
 use super::reports::Reports;
 pub use matrix::{Evidence, RowComparison, compare_row, matrix_row_kind};
 pub use service::is_owed_contact;
+pub use unserved::forgotten_customers;
 
 /// The allowed difference between the customers' and the product's times. An event this close to
 /// a fault may or may not have reached a quorum.

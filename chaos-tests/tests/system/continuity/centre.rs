@@ -288,6 +288,7 @@ impl Centre {
         Reports {
             live: items(&self.query("contact list")["contacts"]).iter().map(show).collect(),
             closed: self.query("report contacts --last 100000 --linearizable"),
+            unserved: self.query("report contacts --call-back --linearizable"),
             continuity: self.query("report continuity"),
             queues: self.query("report queues --from 1d"),
             messages: self.query("message search Question"),

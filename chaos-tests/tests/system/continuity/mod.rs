@@ -23,7 +23,7 @@ use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 use std::{env, fs, thread};
 
-use chaos_tests::layer3::checks::{check, compare_row};
+use chaos_tests::layer3::checks::{check, compare_row, forgotten_customers};
 use chaos_tests::layer3::ledger::{Ledger, Line};
 use chaos_tests::layer3::plan::{self, Fault, FaultKind};
 use phone_lab::network::run_isolated_alone;
@@ -42,7 +42,14 @@ fn customers_ledger_agrees_with_the_reports() {
         let dir = env::var_os("QUORUMCALL_RECHECK").map_or_else(run, PathBuf::from);
         let read = |name| fs::read(dir.join(name)).expect("a finished run");
         let ledger: Ledger = serde_json::from_slice(&read("ledger.json")).unwrap();
-        let violations = check(&ledger, &serde_json::from_slice(&read("reports.json")).unwrap());
+        let reports = serde_json::from_slice(&read("reports.json")).unwrap();
+        let forgotten = forgotten_customers(&ledger, &reports);
+        assert!(forgotten.is_empty(), "forgotten: {forgotten:?}; see {}", dir.display());
+        if has_default_settings() {
+            // The other checks assume the shortened timers.
+            return assert_coverage(&ledger);
+        }
+        let violations = check(&ledger, &reports);
         violations.iter().for_each(|violation| println!("{violation}"));
         let confirmed_rows = report_matrix_rows(&ledger);
         assert!(violations.is_empty(), "{} violations; see {}", violations.len(), dir.display());
@@ -50,6 +57,11 @@ fn customers_ledger_agrees_with_the_reports() {
         let required = number("QUORUMCALL_MATRIX_ROWS", 0) as usize;
         assert!(confirmed_rows.len() >= required, "only {confirmed_rows:?} are confirmed");
     });
+}
+
+/// Returns whether the sites keep their default settings for rescue, island mode and return.
+fn has_default_settings() -> bool {
+    number("QUORUMCALL_DEFAULTS", 0) == 1
 }
 
 /// Reads a number from the environment variable `name`.

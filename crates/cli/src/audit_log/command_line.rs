@@ -363,6 +363,7 @@ fn build_line(command: &Command) -> Option<CommandLine> {
             LeaderChoice::NotNode(_) | LeaderChoice::NotSite(_) => return None,
         },
         Command::Contact(K::Move { to, .. }) => plain.option("to", to),
+        Command::Contact(K::Dismiss { contacts, .. }) if contacts.len() == 1 => plain,
         Command::Agent(A::SetNotReady { reason, .. }) => plain.option("for-reason", reason),
         Command::Campaign(CampaignCommand::Configure { settings, .. }) => setting_options(settings)
             .iter()
@@ -473,7 +474,9 @@ fn site_command_line(plain: CommandLine, command: &S) -> Option<CommandLine> {
         S::Rescue { .. } => {
             plain.verb("site failover").flag("unplanned", true).flag("callback", true)
         }
-        S::DeclareLost { .. } => plain.verb("site failover").flag("unplanned", true),
+        S::DeclareLost { .. } => {
+            plain.verb("site failover").flag("unplanned", true).flag("no-callback", true)
+        }
         S::Drain { deadline, expiry, callback, force, .. } => plain
             .option("deadline", cli_duration(*deadline))
             .option("expiry", cli_duration(*expiry))

@@ -55,6 +55,18 @@ pub(crate) fn format_amendment(amendment: &Amendment) -> String {
     facts.text()
 }
 
+fn has_left_flow(attributes: &[Attribute]) -> bool {
+    attributes.iter().any(|attribute| attribute.name == acd::record::LEFT_FLOW_ATTRIBUTE)
+}
+
+/// Returns whether a connector rejected the call for lack of a quorum.
+fn was_turned_away(history: &[stored::Moment]) -> bool {
+    let rejections = [stored::Plain::TurnedAway, stored::Plain::RefusedToCarrier].map(i32::from);
+    history.iter().any(|event| {
+        matches!(&event.what, Some(stored::moment::What::Plain(it)) if rejections.contains(it))
+    })
+}
+
 fn yes_or_no(holds: bool) -> &'static str {
     if holds { tr!("word-yes") } else { tr!("word-no") }
 }
@@ -200,9 +212,22 @@ impl Record {
             answer: ContactAnswer::of(stored),
             outcome_text: match (stored.outcome(), stored.answered_ms) {
                 (stored::Outcome::Abandoned, Some(_)) => tr!("outcome-abandoned-requeued-detail"),
+                (stored::Outcome::LostIngress, _) if was_turned_away(&stored.way) => {
+                    tr!("outcome-no-quorum-detail")
+                }
+                (stored::Outcome::Discarded, _)
+                    if has_left_flow(&attributes(&stored.attributes)) =>
+                {
+                    tr!("outcome-left-flow-detail")
+                }
                 (outcome, _) => labels::outcome(outcome).1,
             },
         }
+    }
+
+    /// Returns whether the caller left an IVR flow unserved, and so never entered a queue.
+    pub(crate) fn has_left_flow(&self) -> bool {
+        has_left_flow(&self.attributes)
     }
 
     /// Returns the record in human-readable form.

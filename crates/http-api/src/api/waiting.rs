@@ -1,9 +1,9 @@
-//! Supervisor actions for waiting contacts: moving and removing contacts, and closing and reopening
-//! queues.
+//! Supervisor actions for waiting and unserved customers: moving, removing and dismissing contacts,
+//! and closing and reopening queues.
 
 use hyper::Response;
 use proto::stored::v1::config_command::{self, ReopenQueue};
-use proto::stored::v1::contact_command::{self, Move, Remove};
+use proto::stored::v1::contact_command::{self, Dismiss, Move, Remove};
 use schemars::JsonSchema;
 use serde::Deserialize;
 
@@ -33,6 +33,16 @@ struct NewQueue {
 #[serde(deny_unknown_fields)]
 #[schemars(inline)]
 struct Removal {
+    reason: String,
+}
+
+/// A request to dismiss an unserved customer's contact.
+#[derive(Debug, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+#[schemars(inline)]
+struct Dismissal {
+    /// The contact's queue, which must be within the caller's scope.
+    queue: String,
     reason: String,
 }
 
@@ -88,6 +98,14 @@ pub(super) fn routes() -> Vec<Route> {
                 SUPERVISOR_ROLES,
             )
             .with_body::<Removal>(),
+        Route::action("/v1/contacts/{contact}/dismiss", dismiss_contact)
+            .calls("Administration/SteerContact")
+            .with_docs(
+                "dismissContact",
+                "Dismiss a closed contact from the customers to call back",
+                SUPERVISOR_ROLES,
+            )
+            .with_body::<Dismissal>(),
         Route::action("/v1/queues/{queue}/close", close_queue)
             .calls("Administration/Configure")
             .with_docs(
@@ -127,6 +145,18 @@ async fn remove_contact(
             required_reason(removal.reason)?,
             wrap_contact_command(command),
         )
+        .await
+}
+
+async fn dismiss_contact(
+    context: RequestContext,
+    ResourceId(id): ResourceId,
+    Change(idempotency, dismissal): Change<Dismissal>,
+) -> Result<Response<Body>, Problem> {
+    let Dismissal { queue, reason } = dismissal;
+    let command = contact_command::Command::Dismiss(Dismiss { queue, contacts: vec![id] });
+    context
+        .submit_change(&idempotency, required_reason(reason)?, wrap_contact_command(command))
         .await
 }
 

@@ -22,7 +22,7 @@ use acd::event_history::HistoryChunk;
 use acd::features::incidents::IncidentCommand;
 use acd::features::restores::RestoreCommand;
 use acd::ids::{AgentId, ContactId, PrincipalId, QueueId, SiteId};
-use acd::record::{Amended, AuditRecord, ContactRecord, KeyAccess, Outcome, Record, RecordKey};
+use acd::record::{Amended, AuditRecord, ContactRecord, KeyAccess, Record, RecordKey};
 use acd::report::QueueVisit;
 use acd::time::LogTime;
 use data_encoding::HEXLOWER;
@@ -80,8 +80,8 @@ pub enum SearchKey {
     Site(SiteId),
     /// Contacts with a given flag, such as an outcome or channel, within the given scope.
     Marked(ContactFlag, FlagScope),
-    /// Contacts with any of these outcomes, none of which may be `Handled`, within the given scope.
-    Outcomes(Vec<Outcome>, FlagScope),
+    /// Contacts with any of these flags, within the given scope.
+    AnyFlag(Vec<ContactFlag>, FlagScope),
     /// Contacts whose records were written [late](acd::report::LATE_AFTER).
     LateContacts,
     /// Matches interval statistics records that were written late, either per agent or per queue
@@ -272,7 +272,7 @@ impl SearchKey {
             }
             // Only the kind matters, since each name is searched separately.
             Self::Customers(_) => (kind::CUSTOMER, ""),
-            Self::Outcomes(..) => (kind::MARK, ""),
+            Self::AnyFlag(..) => (kind::MARK, ""),
             Self::FailedOffer(id) => (kind::FAILED_OFFER, id.as_str()),
             Self::Site(id) => (kind::SITE, id.as_str()),
             Self::Marked(mark, among) => {
@@ -294,12 +294,12 @@ impl SearchKey {
     pub(super) fn wider(&self) -> Option<Self> {
         match self {
             Self::Marked(_, FlagScope::Queue(queue))
-            | Self::Outcomes(_, FlagScope::Queue(queue)) => Some(Self::Queue(queue.clone())),
-            Self::Marked(_, FlagScope::Site(site)) | Self::Outcomes(_, FlagScope::Site(site)) => {
+            | Self::AnyFlag(_, FlagScope::Queue(queue)) => Some(Self::Queue(queue.clone())),
+            Self::Marked(_, FlagScope::Site(site)) | Self::AnyFlag(_, FlagScope::Site(site)) => {
                 Some(Self::Site(site.clone()))
             }
             Self::Marked(_, FlagScope::All)
-            | Self::Outcomes(_, FlagScope::All)
+            | Self::AnyFlag(_, FlagScope::All)
             | Self::Site(_)
             | Self::FailedOffer(_) => Some(Self::Time),
             _ => None,

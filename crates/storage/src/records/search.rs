@@ -7,7 +7,6 @@ use acd::record::{KeyAccess, RecordKey};
 use acd::time::LogTime;
 
 use super::index::{LOG_POSITION_BYTES, SearchKey, encode_log_position, first_position_at};
-use super::marks::ContactFlag;
 use super::{LoggedRecord, PAGE_MAX, RecordStore};
 use crate::error::StorageError;
 
@@ -172,10 +171,8 @@ impl RecordStore {
     ) -> Result<RecordPage, StorageError> {
         let keys: Vec<_> = match &query.by {
             SearchKey::Customers(names) => names.iter().cloned().map(SearchKey::Customer).collect(),
-            SearchKey::Outcomes(outcomes, scope) => {
-                let key =
-                    |outcome: &_| SearchKey::Marked(ContactFlag::Ended(*outcome), scope.clone());
-                outcomes.iter().map(key).collect()
+            SearchKey::AnyFlag(flags, scope) => {
+                flags.iter().map(|flag| SearchKey::Marked(*flag, scope.clone())).collect()
             }
             _ => return self.look_up_one(query, order, unreadable),
         };

@@ -348,6 +348,18 @@ impl<RT: AsyncRuntime> Administration for AdministrationService<RT> {
                 let command = command.map(Group::Contact);
                 self.administer_monitoring(listening, caller, request, reason, command).await
             }
+            Some(contact_command::Command::Dismiss(dismissal)) => {
+                // Catch up first, because a contact may have just closed.
+                if let Some(answer) = self.check_still_admitted(&caller).await? {
+                    return Ok(Response::new(crate::submit::answer_to_wire(answer)));
+                }
+                match self.check_dismissal(dismissal.clone()).await? {
+                    Some(rejection) => Ok(rejection),
+                    None => {
+                        self.administer(caller, request, reason, command.map(Group::Contact)).await
+                    }
+                }
+            }
             _ => {
                 let usage = Some("SteerContact accepts only move, remove and overhear");
                 self.administer_checked(caller, request, reason, command.map(Group::Contact), usage)

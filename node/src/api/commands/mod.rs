@@ -3,6 +3,7 @@
 pub(crate) mod administration;
 pub(crate) mod backups;
 pub(crate) mod contacts;
+mod dismissal;
 pub(crate) mod erasure;
 pub(crate) mod islands;
 pub(crate) mod monitoring;

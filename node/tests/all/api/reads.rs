@@ -527,7 +527,6 @@ async fn abandoned_caller_stays_on_callback_list_until_answered() {
     let to_call_back = async |node: u64| {
         let request = api::ListRecordsRequest {
             linearizable: true,
-            outcomes: vec![stored::Outcome::Abandoned.into()],
             unreached: true,
             ..api::ListRecordsRequest::default()
         };
@@ -599,6 +598,28 @@ async fn abandoned_caller_stays_on_callback_list_until_answered() {
         centre.hang_up(id).await;
     }
     assert_eq!(to_call_back(3).await, ["c-2"]);
+    // Dismissing a customer's last attempt does not bring back an earlier one.
+    arrive("c-8", "+380442222222", "").await;
+    centre.hang_up("c-8").await;
+    assert_eq!(to_call_back(2).await, ["c-8"]);
+    let dismiss = async |queue: &str| {
+        let dismissal = stored::contact_command::Dismiss {
+            queue: queue.to_owned(),
+            contacts: vec!["c-8".to_owned()],
+        };
+        let command = Some(stored::contact_command::Command::Dismiss(dismissal));
+        let message = api::SteerContactRequest {
+            request: Some(self::request()),
+            reason: Some("a test call".to_owned()),
+            command: Some(stored::ContactCommand { command }),
+        };
+        with_retry(async || centre.administration(1, ADMIN).steer_contact(message.clone()).await)
+            .await
+    };
+    let answer = dismiss("sales").await;
+    assert_eq!(to_call_back(2).await, ["c-8"], "{answer:?}");
+    let answer = dismiss("billing").await;
+    assert_eq!(to_call_back(2).await, [""; 0], "{answer:?}");
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

@@ -12,6 +12,7 @@ import {guardFrames} from './crm.js'
 import {prepareWindow} from './crm-window.js'
 import {customerPane} from './customer-pane.js'
 import {IdleView} from './idle.js'
+import {lazy} from './lazy.js'
 import {customerName} from './model.js'
 import {Notices} from './notices.js'
 import {Panels} from './panels.js'
@@ -48,6 +49,14 @@ function dialFromLink(workspace) {
   // The address keeps the number until the dialog has it, so a reload can retry.
   const onOpen = () => history.replaceState(null, '', location.pathname)
   dial(workspace, {number: link.get('call') ?? '', queue: link.get('queue') ?? undefined, onOpen})
+}
+
+/** Handles a link to a new e-mail, `/#write=anna%40example.com`, once the agent's queues are known. @param {Workspace} workspace */
+function writeFromLink(workspace) {
+  const address = new URLSearchParams(location.hash.slice(1)).get('write')
+  if (!address || workspace.ownQueues.length === 0) return
+  history.replaceState(null, '', location.pathname)
+  workspace.perform('write', async () => (await lazy.conversation()).writeTo(workspace, address))
 }
 
 /** @param {import('../../core/router.js').ScreenContext} context */
@@ -97,6 +106,9 @@ export function mount({root, toolbar: topBar, signal, user}) {
       await endSession(undefined, reload)
     }),
   )
+
+  workspace.views.add(() => writeFromLink(workspace))
+  addEventListener('hashchange', workspace.invalidate, {signal})
 
   workspace.connect()
   workspace.invalidate()

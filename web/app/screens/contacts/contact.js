@@ -8,8 +8,8 @@ import {hasMessage, t} from '../../core/i18n.js'
  * @typedef {Pick<ListedContact, 'channel' | 'attributes'>} ContactRecord
  */
 
-/** The attributes that identify the customer, and have their own places. */
-const IDENTITY_ATTRIBUTES = ['name', 'from', 'to', 'callback']
+/** The attributes that have their own places, such as those that identify the customer. */
+const IDENTITY_ATTRIBUTES = ['name', 'from', 'to', 'callback', 'left_flow']
 /** @type {Record<string, string>} */
 const CHANNEL_ICONS = {voice: 'phone', outgoing: 'phone', callback: 'callback', email: 'mail'}
 

@@ -7,6 +7,7 @@ import {formatDate, formatNumber, joinParts, timeZone} from '../../core/format.j
 import {t} from '../../core/i18n.js'
 import {navigate, setQuery} from '../../core/router.js'
 import {addShortcut} from '../../core/shortcuts.js'
+import {hasRole} from '../../core/store.js'
 import {watchAlarmCount} from '../dashboard/alarm-count.js'
 import {loadDirectory} from '../reports/directory.js'
 import {downloadCsv, exportMenu, periodColumns, withConstants} from '../reports/export.js'
@@ -18,6 +19,7 @@ import {contactsCsv} from './csv.js'
 import {openRecord} from './record.js'
 import {Search} from './search.js'
 import {contactTable} from './table.js'
+import {dismiss, reachButton, strandedBanners} from './unserved.js'
 
 /** The API takes 200 bytes, and Cyrillic letters have two each. */
 const TEXT_LENGTH_MAX = 100
@@ -63,7 +65,7 @@ function filterBar({filters, team, period, directory}, signal) {
     h(
       'div',
       {class: 'filters report__filters'},
-      periodMenu(period, signal),
+      !filters.call_back && periodMenu(period, signal),
       filter('queue', filters.queue, directory.options('queue')),
       teams.length > 0 && filter('team', team, teams),
       filter('agent', filters.agent, directory.options('agent')),
@@ -82,7 +84,11 @@ function filterBar({filters, team, period, directory}, signal) {
 }
 
 /** @param {Search} search */
-const notices = ({isIncomplete, deletedBefore}) => [
+const rangeOf = ({filters, period}) => !filters.call_back && formatRange(period)
+
+/** @param {Search} search */
+const notices = ({isIncomplete, deletedBefore, stranded, directory}) => [
+  ...strandedBanners(stranded, directory),
   isIncomplete && banner({tone: 'warn', title: t('reports-incomplete'), detail: t('reports-incomplete-detail')}),
   deletedBefore && banner({title: t('contacts-deleted', {date: formatDate(deletedBefore)})}),
 ]
@@ -99,8 +105,19 @@ export async function mount({root, toolbar, signal, user, onLocation}) {
     directory,
     onOpen: ({contact, closed_ms}) => setQuery({contact, closed: closed_ms}),
     isOpen: ({contact, closed_ms}) => contact === query.get('contact') && String(closed_ms) === query.get('closed'),
-    canDial: () => user.agent && Boolean(search.filters.call_back),
+    actions: contact =>
+      Boolean(search.filters.call_back) && [
+        user.agent && reachButton(contact, directory),
+        hasRole('supervisor') && button(t('contacts-dismiss'), {small: true, onclick: () => dismissEntry(contact)}),
+      ],
   })
+  /** @param {import('./contact.js').ListedContact} contact */
+  async function dismissEntry(contact) {
+    if (!(await dismiss(contact, signal))) return
+    search.contacts = search.contacts.filter(other => other.contact !== contact.contact)
+    render()
+    toast(t('contacts-dismissed'))
+  }
   const subbar = h('div', {class: 'subbar'})
   const filters = h('div', {class: 'filters contacts__filters'})
   const banners = h('div', {class: 'stack contacts__banners'})
@@ -114,9 +131,9 @@ export async function mount({root, toolbar, signal, user, onLocation}) {
 
   /** @param {import('../../core/dom.js').Child} [state] Replaces the list's footer. */
   function render(state) {
-    const {contacts, next, period} = search
+    const {contacts, next} = search
     const count = t(next ? 'contacts-count-more' : 'contacts-count', {count: formatNumber(contacts.length)})
-    const summary = joinParts([next !== undefined && count, formatRange(period), timeZone()])
+    const summary = joinParts([next !== undefined && count, rangeOf(search), timeZone()])
     patch(head, h('h2', null, titleOf(search)), h('small', {role: 'status'}, summary))
     patch(banners, notices(search))
     table.rows = contacts
@@ -168,7 +185,7 @@ export async function mount({root, toolbar, signal, user, onLocation}) {
     render()
     return true
   }
-  const title = () => joinParts([titleOf(search), formatRange(search.period)])
+  const title = () => joinParts([titleOf(search), rangeOf(search)])
   const csv = () => withConstants(contactsCsv(table.sortedRows, directory), periodColumns(search.period, now()))
   const actions = exportMenu({
     save: async () => (await readForExport()) && downloadCsv(title(), csv()),

@@ -33,6 +33,8 @@ export class Search {
   contacts = []
   /** The next page's cursor: undefined before the first page, and null after the last. @type {string | null | undefined} */
   next
+  /** Unserved customers who still wait at an unreachable site. @type {import('./unserved.js').StrandedContact[]} */
+  stranded = []
   isIncomplete = false
   /** @type {string | null} */
   deletedBefore = null
@@ -43,7 +45,9 @@ export class Search {
     /** @type {Record<string, string | undefined>} */
     this.filters = Object.fromEntries(API_FILTERS.map(name => [name, query.get(name)?.trim() || undefined]))
     this.team = query.get('team')
-    this.period = periodOf(query, this.filters.counted_as || this.filters.call_back ? 'today' : 'last-7-days', now)
+    // An unserved customer stays listed, whatever the day.
+    const dates = this.filters.call_back ? new URLSearchParams({from: '1970-01-01T00:00:00Z'}) : query
+    this.period = periodOf(dates, this.filters.counted_as ? 'today' : 'last-7-days', now)
   }
 
   /** @param {Record<string, string | number | boolean>} parameters */
@@ -63,6 +67,7 @@ export class Search {
       (/** @type {ListedContact} */ {agent}) => !team || directory.isInTeam(agent, team),
     )
     this.contacts = [...this.contacts, ...contacts.map(contact => amend(contact, contact.amendments))]
+    this.stranded = page.stranded ?? this.stranded
     this.next = page.next
     this.isIncomplete ||= page.incomplete
     this.deletedBefore = page.deleted_before

@@ -1,6 +1,6 @@
 /** The table of closed contacts. */
 import {dataTable} from '../../components/table.js'
-import {badge, button} from '../../components/widgets.js'
+import {badge} from '../../components/widgets.js'
 import {h, icon} from '../../core/dom.js'
 import {formatDuration, formatInstant, formatPhone} from '../../core/format.js'
 import {t} from '../../core/i18n.js'
@@ -11,30 +11,23 @@ import {addressOf, channelIcon, channelName, customerName, describeCode, waitOf}
  * @typedef {import('../reports/directory.js').Directory} Directory
  */
 
-/** Returns the workspace's click-to-dial link, if the contact has a number and its queue takes calls. @param {ListedContact} contact @param {Directory} directory */
-export function dialUrl(contact, directory) {
-  const call = addressOf(contact).replace(/[\s()-]/g, '')
-  const canCall = /^\+?\d{3,}$/.test(call) && directory.entries.queue.get(contact.queue)?.channels?.includes('voice')
-  return canCall ? `/#${new URLSearchParams({call, queue: contact.queue})}` : null
-}
-
 /**
  * @param {object} options
  * @param {Directory} options.directory
  * @param {(contact: ListedContact) => void} options.onOpen
  * @param {(contact: ListedContact) => boolean} options.isOpen
- * @param {() => boolean} options.canDial
+ * @param {(contact: ListedContact) => import('../../core/dom.js').Child} options.actions
  */
-export function contactTable({directory, onOpen, isOpen, canDial}) {
+export function contactTable({directory, onOpen, isOpen, actions}) {
   const queue = (/** @type {ListedContact} */ contact) => directory.name('queue', contact.queue)
   const agent = (/** @type {ListedContact} */ contact) => directory.name('agent', contact.agent)
   const talk = (/** @type {ListedContact} */ contact) => (contact.answered_ms ? contact.talk_ms : null)
-  const result = (/** @type {ListedContact} */ {disposition, outcome}) =>
-    directory.name('disposition', disposition) || describeCode('outcome', outcome)
+  const result = (/** @type {ListedContact} */ {disposition, outcome, attributes}) =>
+    directory.name('disposition', disposition) || describeCode('outcome', attributes.left_flow ? 'left-flow' : outcome)
   const tone = (/** @type {ListedContact} */ {answered_ms, resolved}) =>
     answered_ms ? (resolved ? 'good' : 'neutral') : 'warn'
   const customer = (/** @type {ListedContact} */ contact) => {
-    const href = canDial() && dialUrl(contact, directory)
+    const buttons = actions(contact)
     return h(
       'span',
       {class: 'row'},
@@ -53,7 +46,7 @@ export function contactTable({directory, onOpen, isOpen, canDial}) {
         ),
         contact.attributes.name && h('small', {class: 'truncate'}, formatPhone(addressOf(contact))),
       ),
-      href && button(t('contacts-call'), {href, icon: 'phone', small: true, class: 'push'}),
+      buttons && h('span', {class: 'row push'}, buttons),
     )
   }
   const arrived = (/** @type {ListedContact} */ contact) =>

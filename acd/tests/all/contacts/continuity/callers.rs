@@ -178,6 +178,29 @@ fn turned_away_caller_is_recorded_once_with_the_real_times() {
 }
 
 #[test]
+fn caller_who_leaves_a_flow_unserved_gets_one_record_from_level_7() {
+    use acd::record::{LEFT_FLOW_ATTRIBUTE, Record};
+    for (mut s, is_marked, expected) in
+        [(centre(), true, 1), (centre(), false, 0), (Scene::at_level(6), true, 0)]
+    {
+        s.put_queue(queue_config("menu"));
+        let mut report = caller("call", 1, CallerState::Left);
+        if is_marked {
+            report.attributes = report.attributes.with_prepended(LEFT_FLOW_ATTRIBUTE, "1").unwrap();
+        }
+        // The second report is a retry.
+        for _ in 0..2 {
+            let _ = s.try_as("edge-kyiv", ContactCommand::ReportCaller { report: report.clone() });
+        }
+        let records = s.records.iter().filter(|record| {
+            matches!(record, Record::Contact(it)
+                if it.contact.as_str() == "call.flow" && it.outcome == Outcome::Discarded)
+        });
+        assert_eq!((records.count(), live(&s).len()), (expected, 0));
+    }
+}
+
+#[test]
 fn caller_reports_wait_for_the_upgrade() {
     assert_eq!(Scene::at_level(5).refused("desk", present("call", 1)).code(), "needs-upgrade");
 }

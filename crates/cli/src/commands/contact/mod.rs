@@ -1,6 +1,7 @@
 //! `quorumcall contact`.
 
 mod actions;
+mod dismiss;
 mod explain;
 mod list;
 mod offer;
@@ -15,6 +16,7 @@ use proto::api::v1 as api;
 use serde::Serialize;
 
 use self::actions::{ContactMoveArgs, ContactRemoveArgs};
+use self::dismiss::ContactDismissArgs;
 use self::list::ContactListArgs;
 use self::offer::CurrentOffer;
 use crate::failure::{CommandOutput, Failure};
@@ -39,6 +41,8 @@ pub enum ContactVerb {
     Move(ContactMoveArgs),
     /// Reject an unanswered contact and remove it from its queue.
     Remove(ContactRemoveArgs),
+    /// Dismiss unserved customers from the list to call back.
+    Dismiss(ContactDismissArgs),
 }
 
 /// Arguments of `quorumcall contact show`.
@@ -72,6 +76,7 @@ impl Noun for ContactVerb {
             Self::List(_) | Self::Show(_) | Self::Explain(_) => Effect::Read,
             Self::Move(args) => Effect::for_dry_run(args.consent.dry_run),
             Self::Remove(args) => Effect::for_dry_run(args.consent.dry_run),
+            Self::Dismiss(args) => Effect::for_dry_run(args.consent.dry_run),
         }
     }
 
@@ -91,6 +96,7 @@ impl Noun for ContactVerb {
             Self::Explain(args) => explain::run(options, args).map(CommandOutput::from),
             Self::Move(args) => actions::move_to_queue(options, args, terminal, out),
             Self::Remove(args) => actions::remove(options, args, terminal, out),
+            Self::Dismiss(args) => dismiss::run(options, args, terminal, out),
         }
     }
 }

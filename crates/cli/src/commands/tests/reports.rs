@@ -196,6 +196,10 @@ fn call_back_list_prefers_requested_number() {
     node.state().canned.records = vec![api::RecordedContact { record, amendments: Vec::new() }];
     let reported = node.run(&["report", "contacts", "--call-back"]).assert_ok();
     assert_eq!(row_cells(&reported.out, "+380447654321")[2..4], ["17", "billing"]);
+    node.state().freshness.now_ms = 1_800_000_000_000;
+    let json = node.run(&["report", "contacts", "--call-back", "-o", "json"]).assert_ok().out;
+    let json: serde_json::Value = serde_json::from_str(&json).unwrap();
+    assert_eq!(json["period"]["from_ms"], 0, "the list covers all days");
 }
 
 #[test]

@@ -8,6 +8,7 @@ mod ivr;
 mod pages;
 mod parameters;
 mod states;
+mod stranded;
 mod surveys;
 
 use std::collections::HashSet;
@@ -40,6 +41,7 @@ use self::parameters::{
     COMPARE_DAYS_MAX, REPEAT_DAYS, REPEAT_DAYS_MAX, records_request, report_request,
 };
 use self::states::{States, list_agent_states};
+use self::stranded::StrandedContact;
 use self::surveys::{Surveys, report_surveys};
 use crate::cluster::request_context::RequestContext;
 use crate::protocol::limits;
@@ -123,10 +125,9 @@ const REPEAT_WINDOW: Parameter = Parameter {
 };
 const CALL_BACK: Parameter = Parameter {
     name: "call_back",
-    description: "Only customers to call back: those who abandoned or were cut off by a failure \
-                  (or whose contact ended with `outcome`), have not been answered since, and have \
-                  a known number or ID. Each customer appears once, with their latest such \
-                  contact.",
+    description: "Only unserved customers with a known number, address or ID, who have not been \
+                  served or dismissed since. Each customer appears once, with their latest such \
+                  contact. Without `from`, the list covers all retained contacts.",
     schema: || json!({ "type": "boolean", "default": false }),
 };
 const NEWEST_FIRST: Parameter = Parameter {
@@ -159,6 +160,9 @@ struct Report {
 #[schemars(inline, description = "")]
 struct ClosedContacts {
     contacts: Vec<ClosedContact>,
+    /// With `call_back`, on the first page: live contacts whose ingress or site is unreachable.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    stranded: Vec<StrandedContact>,
     period: ReportPeriod,
     /// Use `next_cursor` instead.
     #[schemars(extend("deprecated" = true))]
@@ -378,8 +382,9 @@ async fn list_closed_contacts(
     context: RequestContext,
     query: Query,
 ) -> Result<Response<Body>, Problem> {
-    let wanted = records_request(&query)?;
-    let (from_ms, to_ms) = context.resolve_period(Period::parse(&query)?).await?;
+    let (wanted, period) = (records_request(&query)?, Period::parse(&query)?);
+    let period = if wanted.unreached { period.or_all_time() } else { period };
+    let (from_ms, to_ms) = context.resolve_period(period).await?;
     search_records(&context, &query, api::ListRecordsRequest { from_ms, to_ms, ..wanted }).await
 }
 
@@ -413,6 +418,7 @@ async fn search_records(
     let list = ClosedContacts {
         period: if request.counted_as.is_some() { period.in_whole_intervals() } else { period },
         contacts: page.contacts.iter().filter_map(ClosedContact::of).collect(),
+        stranded: page.live.iter().filter_map(StrandedContact::of).collect(),
         next: page.next.clone(),
         incomplete: page.incomplete,
         deleted_before: page.deleted_before_ms.and_then(views::format_time),

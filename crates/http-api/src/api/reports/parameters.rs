@@ -73,6 +73,11 @@ impl Period {
         Ok(Self { from: QueryTime::parse(query, "from")?, to: QueryTime::parse(query, "to")? })
     }
 
+    /// Makes a period without a start cover all retained records, instead of today's.
+    pub(super) fn or_all_time(self) -> Self {
+        Self { from: self.from.or(Some(QueryTime::At(Timestamp::UNIX_EPOCH))), ..self }
+    }
+
     /// Returns the report period's start and optional end, in Unix milliseconds. Dates are
     /// interpreted in the time zone `zone`.
     pub fn range(self, zone: &TimeZone, now: Timestamp) -> Result<(u64, Option<u64>), Problem> {
@@ -184,10 +189,7 @@ pub(super) fn records_request(query: &Query) -> Result<api::ListRecordsRequest, 
     }
     let outcome = query.text("outcome").map(parse_outcome).transpose()?;
     let unreached = query.parse_bool("call_back")?;
-    let outcomes = match outcome {
-        None if unreached => labels::CALL_BACK_OUTCOMES.map(i32::from).into(),
-        outcome => outcome.into_iter().collect(),
-    };
+
     let counted_as = query.text("counted_as").map(parse_counted_as).transpose()?;
     let usual_days = counted_as.is_some_and(labels::depends_on_days).then_some(REPEAT_DAYS);
     let repeat_days = parse_days(query, "repeat_days", REPEAT_DAYS_MAX)?;
@@ -197,7 +199,8 @@ pub(super) fn records_request(query: &Query) -> Result<api::ListRecordsRequest, 
         queue: parse_id(query, "queue", QueueId::new)?,
         agent: parse_id(query, "agent", AgentId::new)?,
         site: parse_id(query, "site", SiteId::new)?,
-        outcomes,
+        outcomes: outcome.into_iter().collect(),
+        live: unreached && query.cursor().is_none(),
         channel: query.text("channel").map(parse_channel).transpose()?,
         page_size,
         after: query.cursor().map(str::to_owned),
@@ -277,7 +280,7 @@ mod tests {
     }
 
     #[test]
-    fn call_back_filter_defaults_to_abandoned_and_cut_off() {
+    fn call_back_filter_leaves_outcomes_to_the_node() {
         let wanted = |query| {
             let query =
                 Query::parse(Some(query), &["call_back", "outcome"].map(Parameter::internal))
@@ -285,9 +288,8 @@ mod tests {
             records_request(&query).map(|wanted| (wanted.unreached, wanted.outcomes))
         };
         assert_eq!(wanted(""), Ok((false, vec![])));
-        use stored::Outcome::{Abandoned, Flushed, LostIngress, Orphaned};
-        let defaults = [Abandoned, LostIngress, Orphaned].map(i32::from);
-        assert_eq!(wanted("call_back=true"), Ok((true, defaults.into())));
+        use stored::Outcome::Flushed;
+        assert_eq!(wanted("call_back=true"), Ok((true, vec![])));
         assert_eq!(wanted("call_back=true&outcome=flushed"), Ok((true, vec![Flushed.into()])));
         assert!(wanted("call_back=yes").is_err());
     }

@@ -65,6 +65,7 @@ const EXPECTED_ACCESS: &str = "
     POST   /v1/contacts/{contact}/listen  supervisor
     POST   /v1/contacts/{contact}/move    supervisor
     POST   /v1/contacts/{contact}/remove  supervisor
+    POST   /v1/contacts/{contact}/dismiss supervisor
     GET    /v1/offers                     viewer supervisor operator admin
     GET    /v1/queues                     viewer supervisor operator admin
     GET    /v1/queues/{queue}             viewer supervisor operator admin
@@ -179,6 +180,7 @@ async fn every_route_allows_exactly_its_intended_roles() {
             }
             "/v1/contacts/{contact}/move" => json!({ "queue": "support" }),
             "/v1/contacts/{contact}/remove" => json!({ "reason": "test" }),
+            "/v1/contacts/{contact}/dismiss" => json!({ "queue": "support", "reason": "test" }),
             "/v1/incidents/{incident}/notes" => json!({ "text": "Hello" }),
             "/v1/queues/{queue}/close" => {
                 json!({ "until": "2026-12-21T18:30:00Z", "revision": 1, "reason": "test" })

@@ -1,5 +1,6 @@
 //! A session's requests to the CRM and to the cluster: lookups, callbacks and its final report.
 
+use acd::features::ivr::IvrOutcome;
 use acd::ids::{ContactId, QueueId};
 use client::{ClientError, Committed};
 use ivr::{Input, LookupResult};
@@ -12,6 +13,7 @@ use super::{IvrCaller, IvrEvent};
 use crate::call::Arrival;
 use crate::connector::Connector;
 use crate::connector::background_requests::BackgroundResult;
+use crate::connector::inbound::contact_id_of;
 use crate::flow_state::{FLOW_VARIABLE, STATE_VARIABLE};
 
 /// The most reports that are retried while no quorum responds. The ingress streams have a bounded
@@ -83,6 +85,16 @@ impl Connector {
         self.ivr.callbacks.insert(contact, (caller.channel.id.clone(), caller.turn));
         self.submit(Command::Enqueue(callback));
         true
+    }
+
+    /// Reports the end of a call in a flow, and whether the flow served the caller.
+    pub(super) fn end_flow_caller(&mut self, caller: &IvrCaller) {
+        let call = contact_id_of(&caller.channel);
+        let outcome = ContactId::new(&call).map(|id| caller.session.summary(id).outcome);
+        if matches!(outcome, Ok(IvrOutcome::Abandoned | IvrOutcome::Disconnected)) {
+            self.unqueued.mark_unserved(&call);
+        }
+        self.unregister_caller(&call);
     }
 
     /// Reports an ended session for the statistics.

@@ -91,6 +91,7 @@ impl Connector {
                 if is_recorded {
                     caller.session.note_final_voicemail();
                 }
+                self.end_flow_caller(&caller);
                 return self.report_flow_session(&caller);
             }
         }

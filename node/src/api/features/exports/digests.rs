@@ -139,7 +139,10 @@ fn digest_records<R: Borrow<LoggedRecord>>(
 
 /// Returns whether an amendment changes more than the contact's history, which exports omit.
 fn is_exported(amended: &Amended) -> bool {
-    !matches!(amended, Amended::Passage(_) | Amended::WrappedUp(_) | Amended::ServedOnIsland)
+    !matches!(
+        amended,
+        Amended::Passage(_) | Amended::WrappedUp(_) | Amended::ServedOnIsland | Amended::Dismissed
+    )
 }
 
 /// Returns the start of the interval in which `contact` closed, or `None` for a consultation.

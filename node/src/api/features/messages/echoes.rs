@@ -84,7 +84,7 @@ fn has_contact(reader: &MessageReader, ids: &[String]) -> Result<bool, StorageEr
     let recent = reader.state.recent_records();
     let lookup = CustomerLookup::new(&reader.store, &recent);
     for id in ids {
-        let is_found = lookup.any(id, LogTime(0)..LogTime(u64::MAX), None, |logged| {
+        let is_found = lookup.any(id, LogTime(0)..LogTime(u64::MAX), |logged| {
             Ok(matches!(&logged.record, Record::Contact(it) if !erased.must_erase(logged.index, it)))
         })?;
         if is_found {

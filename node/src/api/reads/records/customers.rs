@@ -38,7 +38,7 @@ impl<'a> CustomerLookup<'a> {
 
     /// Returns whether `predicate` holds for any contact of `customer_id` recorded during `time`.
     ///
-    /// Records up to the cursor `after` may be skipped, and some contacts may be visited twice.
+    /// Some contacts may be visited twice.
     ///
     /// # Errors
     ///
@@ -47,11 +47,10 @@ impl<'a> CustomerLookup<'a> {
         &self,
         customer_id: &str,
         time: Range<LogTime>,
-        after: Option<String>,
         mut predicate: impl FnMut(&LoggedRecord) -> Result<bool, StorageError>,
     ) -> Result<bool, StorageError> {
         let (by, limit) = (SearchKey::Customer(customer_id.to_owned()), CONTACTS_PER_PAGE);
-        let mut query = RecordQuery { by, from: time.start, to: time.end, limit, after };
+        let mut query = RecordQuery { by, from: time.start, to: time.end, limit, after: None };
         loop {
             let page = self.records.find(&query)?;
             for logged in &page.records {

@@ -50,7 +50,7 @@ impl<'a> ListPositions<'a> {
         by: &SearchKey,
     ) -> Self {
         let is_of_whole_contacts = match by {
-            SearchKey::Customer(_) | SearchKey::Customers(_) | SearchKey::Outcomes(..) => true,
+            SearchKey::Customer(_) | SearchKey::Customers(_) | SearchKey::AnyFlag(..) => true,
             SearchKey::Marked(mark, _) => mark.is_outcome(),
             _ => false,
         };

@@ -100,7 +100,7 @@ impl RepeatFilter<'_> {
         predicate: impl Fn(&LoggedRecord, QueueVisit) -> bool,
     ) -> Result<BTreeSet<QueueId>, StorageError> {
         let mut found = BTreeSet::new();
-        self.customers.any(customer, time, None, |other| {
+        self.customers.any(customer, time, |other| {
             if let Record::Contact(contact) = &other.record
                 && self.channel.is_none_or(|channel| contact.channel == channel)
                 && QueueVisit::of(contact).is_some_and(|occurrence| predicate(other, occurrence))

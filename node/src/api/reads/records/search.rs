@@ -17,6 +17,7 @@ use storage::records::{ColumnFilter, ContactFlag, FlagScope, SearchKey, Tag};
 use tonic::Status;
 
 use super::repeats::RepeatKind;
+use super::service_status::unserved_flags;
 use crate::api::reads::report::{expand_to_quarters, repeat_window};
 use crate::api::reads::service::{malformed, parse_optional_id};
 use crate::errors;
@@ -208,16 +209,20 @@ impl SearchPlan {
             outcomes.iter().copied().collect::<BTreeSet<_>>().into_iter().collect();
         let are_rare =
             distinct.len() > 1 && !distinct.contains(&Outcome::Handled) && counted.is_none();
-        let by = match by {
-            SearchKey::Marked(_, scope) if are_rare => SearchKey::Outcomes(distinct, scope),
-            SearchKey::Queue(queue) if are_rare => {
-                SearchKey::Outcomes(distinct, FlagScope::Queue(queue))
+        let flags = match request.unreached && distinct.is_empty() && counted.is_none() {
+            true => Some(unserved_flags()),
+            false => are_rare.then(|| distinct.into_iter().map(ContactFlag::Ended).collect()),
+        };
+        let by = match (by, flags) {
+            (SearchKey::Marked(_, scope), Some(flags)) => SearchKey::AnyFlag(flags, scope),
+            (SearchKey::Queue(queue), Some(flags)) => {
+                SearchKey::AnyFlag(flags, FlagScope::Queue(queue))
             }
-            SearchKey::Site(site) if are_rare => {
-                SearchKey::Outcomes(distinct, FlagScope::Site(site))
+            (SearchKey::Site(site), Some(flags)) => {
+                SearchKey::AnyFlag(flags, FlagScope::Site(site))
             }
-            SearchKey::Time if are_rare => SearchKey::Outcomes(distinct, FlagScope::All),
-            by => by,
+            (SearchKey::Time, Some(flags)) => SearchKey::AnyFlag(flags, FlagScope::All),
+            (by, _) => by,
         };
         let figure = |counter, queue, agent, site, time| {
             let targets = BTreeMap::new();

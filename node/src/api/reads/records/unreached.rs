@@ -1,5 +1,7 @@
-//! Finds customers who abandoned or were cut off and have not reached an agent since, so that they
-//! can be called back.
+//! Finds unserved customers, so that they can be called back or written to.
+//!
+//! The list is derived from the records, so it follows retention, erasure, restores and island
+//! merges. [`ServiceStatus`] classifies each contact.
 //!
 //! Each closed contact costs one index lookup per customer name, usually an id and a phone number.
 
@@ -7,19 +9,20 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use acd::board::Board;
 use acd::channel::Channel;
+use acd::contact::{Contact, Stage};
 use acd::customer_id::{canonical, plain};
-use acd::event_history::{HistoryEvent, SimpleEvent};
-use acd::record::{self, ContactRecord, Outcome, Record};
+use acd::features::conversations::CLAIMED_EMAIL_ATTRIBUTE;
+use acd::record::{self, ContactRecord, Record};
 use acd::text::Attributes;
 use acd::time::LogTime;
 use storage::StorageError;
-use storage::records::{LoggedRecord, cursor_of};
+use storage::records::LoggedRecord;
 
 use super::customers::CustomerLookup;
+use super::service_status::ServiceStatus;
 
-/// Maximum number of other customers' later contacts that are examined per phone number when
-/// checking whether a customer who abandoned has since reached an agent. A number with more is
-/// assumed to be shared by a company.
+/// Maximum number of other customers' later contacts that are examined per phone number. A number
+/// with more is assumed to be shared by a company.
 const OTHER_CONTACTS_MAX: usize = 100;
 
 pub(crate) struct UnreachedFilter<'a> {
@@ -47,62 +50,69 @@ impl<'a> UnreachedFilter<'a> {
         Self { customers, board, live_customers }
     }
 
-    /// Returns whether `contact` is its customer's last contact in the search results and no agent
-    /// has answered the customer since.
+    /// Returns whether `contact` left its customer unserved, no agent has served the customer since,
+    /// and no later contact stands for the customer in the list.
     ///
-    /// `is_listed` decides whether another contact is in the results.
+    /// `supersedes` decides whether a later unserved contact does: it is listed or was dismissed.
     ///
     /// # Errors
     ///
-    /// Returns any error from [`CustomerLookup::any`] or `is_listed`.
+    /// Returns any error from [`CustomerLookup::any`] or `supersedes`.
     pub fn matches(
         &self,
         logged: &LoggedRecord,
         contact: &ContactRecord,
-        mut is_listed: impl FnMut(&ContactRecord) -> Result<bool, StorageError>,
+        mut supersedes: impl FnMut(&LoggedRecord, &ContactRecord) -> Result<bool, StorageError>,
     ) -> Result<bool, StorageError> {
-        // A customer with a withheld number cannot be called back.
-        let Some(customer) = contact.customer() else { return Ok(false) };
-        let mut names = CustomerIdentifiers::of(self.board, contact);
-        // Placeholders such as `anonymous` are shared by all callers who withhold their number.
-        names.numbers.retain(|number| *number == customer || !is_withheld(number));
-        let cut_off = cut_off_time(contact);
-        // An orphan without an agent is a conversation that its ingress reported late.
-        let was_served = match contact.outcome {
-            Outcome::Orphaned => contact.answered.is_none() || contact.agent.is_none(),
-            _ => contact.answered.is_some() && cut_off.is_none(),
-        };
-        if was_served || self.is_customer_present(&names) {
+        let ServiceStatus::Unserved(since) = ServiceStatus::of(contact) else { return Ok(false) };
+        let Some(names) = self.reachable_identifiers(contact) else { return Ok(false) };
+        if self.is_customer_present(&names) {
             return Ok(false);
         }
-        let at = (logged.index, logged.ordinal);
+        // Contacts are compared by time, because a voicemail or a cut call may close after the
+        // call that settles it.
+        let own = (since, logged.index, logged.ordinal);
         for name in names.all() {
             let mut others = 0;
-            let is_reached = |later: &LoggedRecord| -> Result<bool, StorageError> {
-                let Record::Contact(contact) = &later.record else { return Ok(false) };
-                let position = (later.index, later.ordinal);
-                // A contact closes long after it was cut off, so a redial may have closed first.
-                let was_answered_meanwhile = position < at
-                    && cut_off
-                        .zip(contact.answered)
-                        .is_some_and(|(cut_off, answered)| answered > cut_off);
-                if position <= at && !was_answered_meanwhile || contact.consult_of.is_some() {
-                    return Ok(false);
-                }
-                if !names.is_same_customer(&CustomerIdentifiers::of(self.board, contact)) {
+            let is_settled = |later: &LoggedRecord| -> Result<bool, StorageError> {
+                let Record::Contact(other) = &later.record else { return Ok(false) };
+                if !names.is_same_customer(&CustomerIdentifiers::of(self.board, other)) {
                     others += 1;
                     return Ok(others > OTHER_CONTACTS_MAX);
                 }
-                Ok(contact.answered.is_some() || is_listed(contact)?)
+                Ok(match ServiceStatus::of(other) {
+                    ServiceStatus::Served(answered) => answered >= since,
+                    ServiceStatus::Unserved(other_since) => {
+                        (other_since, later.index, later.ordinal) > own
+                            && self.reachable_identifiers(other).is_some()
+                            && supersedes(later, other)?
+                    }
+                    ServiceStatus::Neutral => false,
+                })
             };
-            let later = cut_off.unwrap_or(logged.timestamp)..LogTime(u64::MAX);
-            let after = cut_off.is_none().then(|| cursor_of(logged));
-            let has_ended = self.customers.any(name, later, after, is_reached)?;
-            if has_ended && others <= OTHER_CONTACTS_MAX {
+            let time = since.min(logged.timestamp)..LogTime(u64::MAX);
+            if self.customers.any(name, time, is_settled)? && others <= OTHER_CONTACTS_MAX {
                 return Ok(false);
             }
         }
         Ok(true)
+    }
+
+    /// Returns the identifiers under which a contact's customer can be reached, or `None` for a
+    /// withheld number and for a chat visitor who left no address.
+    fn reachable_identifiers(&self, contact: &ContactRecord) -> Option<CustomerIdentifiers> {
+        let mut names = CustomerIdentifiers::of(self.board, contact);
+        if contact.channel == Channel::Chat && contact.conversation.is_some() {
+            // The address is unverified: a reply to it settles the chat, but the chat never
+            // settles the contacts of that address.
+            let address = contact.attributes.value(CLAIMED_EMAIL_ATTRIBUTE)?;
+            names.numbers.push(canonical(&address).into_owned());
+            return Some(names);
+        }
+        let customer = contact.customer()?;
+        // Placeholders such as `anonymous` are shared by all callers who withhold their number.
+        names.numbers.retain(|number| *number == customer || !is_withheld(number));
+        Some(names)
     }
 
     fn is_customer_present(&self, names: &CustomerIdentifiers) -> bool {
@@ -111,17 +121,10 @@ impl<'a> UnreachedFilter<'a> {
     }
 }
 
-/// Returns when a contact permanently lost its ingress or agent, or `None` if it did not.
-fn cut_off_time(contact: &ContactRecord) -> Option<LogTime> {
-    use SimpleEvent::{Orphaned, Stranded, TurnedAway};
-    // A rejected call had no access to the cluster from its arrival, and is recorded late.
-    if contact.way.iter().any(|it| it.what == HistoryEvent::Plain(TurnedAway)) {
-        return Some(contact.arrived);
-    }
-    let last =
-        contact.way.iter().rfind(|it| matches!(it.what, HistoryEvent::Plain(Stranded | Orphaned)));
-    matches!(contact.outcome, Outcome::LostIngress | Outcome::Orphaned)
-        .then(|| last.map_or(contact.closed, |event| contact.arrived.plus(event.after)))
+/// Returns whether an identifiable customer waits at an unreachable ingress or site.
+pub(super) fn is_stranded_customer(contact: &Contact) -> bool {
+    matches!(contact.stage, Stage::Stranded { .. })
+        && record::customer(contact.channel, &contact.attributes).is_some()
 }
 
 /// The identifiers under which a customer may have been reached.
@@ -179,7 +182,7 @@ fn is_withheld(number: &str) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use acd::event_history::HistoryEntry;
+    use acd::event_history::{HistoryEntry, HistoryEvent, SimpleEvent};
     use std::sync::Arc;
 
     use acd::Centre;
@@ -245,7 +248,7 @@ mod tests {
                 let customers = CustomerLookup::new(&store, &recent);
                 let unreached =
                     UnreachedFilter { customers, board: &board, live_customers: BTreeMap::new() };
-                let is_unreached = unreached.matches(&all[0], &gave_up, |_| Ok(false)).unwrap();
+                let is_unreached = unreached.matches(&all[0], &gave_up, |_, _| Ok(false)).unwrap();
                 let (before, after) = (gave_up.customers(), later.customers());
                 let is_expected = !(is_same && is_answered);
                 assert_eq!(is_unreached, is_expected, "{before:?}, {after:?}, {on_disk} on disk");
@@ -287,9 +290,37 @@ mod tests {
                 let customers = CustomerLookup::new(&store, &recent);
                 let unreached =
                     UnreachedFilter { customers, board: &board, live_customers: BTreeMap::new() };
-                let matches = unreached.matches(&all[1], &cut_off, |_| Ok(false)).unwrap();
+                let matches = unreached.matches(&all[1], &cut_off, |_, _| Ok(false)).unwrap();
                 assert_eq!(matches, is_listed, "{outcome:?}, {other_answered}, {on_disk} on disk");
             }
+        }
+    }
+
+    #[test]
+    fn voicemail_is_listed_until_its_return_call_is_answered() {
+        let number = |name| Attributes::default().with_prepended(name, "+380441234567").unwrap();
+        let voicemail = ContactRecord {
+            channel: Channel::Message,
+            answered: Some(LogTime(500)),
+            attributes: number("from").with_prepended("voicemail", "8").unwrap(),
+            ..contact(1)
+        };
+        let board = Centre::new().board();
+        for (outcome, answered) in [(Outcome::Busy, None), (Outcome::Handled, Some(LogTime(600)))] {
+            let (channel, attributes) = (Channel::Outgoing, number("to"));
+            let call = ContactRecord { channel, outcome, answered, attributes, ..contact(2) };
+            // The return call closes first.
+            let logged = (1..).zip([&call, &voicemail]).map(|(index, record)| {
+                let (timestamp, record) = (LogTime(1_000 * index), Box::new(record.clone()));
+                LoggedRecord { index, ordinal: 0, timestamp, record: Record::Contact(record) }
+            });
+            let all: Vec<_> = logged.collect();
+            let (_dir, store) = store_of(&all);
+            let customers = CustomerLookup::new(&store, &[]);
+            let unreached =
+                UnreachedFilter { customers, board: &board, live_customers: BTreeMap::new() };
+            let is_listed = unreached.matches(&all[1], &voicemail, |_, _| Ok(true)).unwrap();
+            assert_eq!(is_listed, answered.is_none(), "{outcome:?}");
         }
     }
 
@@ -297,6 +328,7 @@ mod tests {
     fn normalised_number_matches_earlier_national_form() {
         let call = |n: u64, channel: Channel, (name, number): (&str, &str)| ContactRecord {
             channel,
+            outcome: if channel == Channel::Voice { Outcome::Abandoned } else { Outcome::Handled },
             answered: (channel == Channel::Outgoing).then_some(LogTime(2_000)),
             attributes: Attributes::default().with_prepended(name, number).unwrap(),
             ..contact(n)
@@ -316,7 +348,7 @@ mod tests {
             let customers = CustomerLookup::new(&store, &recent);
             let unreached =
                 UnreachedFilter { customers, board: &board, live_customers: BTreeMap::new() };
-            let matches = unreached.matches(&recent[0], &all[0], |_| Ok(false)).unwrap();
+            let matches = unreached.matches(&recent[0], &all[0], |_, _| Ok(false)).unwrap();
             assert_eq!(matches, is_listed);
         }
     }
@@ -359,7 +391,7 @@ mod tests {
             for logged in &all {
                 let Some(own) = places.contact_at(logged).unwrap() else { continue };
                 let Record::Contact(record) = &own.record else { panic!("{own:?}") };
-                if unreached.matches(&own, record, |other| places.check_listed(other)).unwrap() {
+                if unreached.matches(&own, record, |_, other| places.check_listed(other)).unwrap() {
                     listed.push(record.contact.to_string());
                 }
             }

@@ -27,7 +27,7 @@ let closeDrawer = () => {}
 const explain = error => (codeOf(error) === 'agent-busy' ? t('inbox-no-capacity') : describeFailure(error))
 
 /** @param {Workspace} workspace */
-const mailQueues = workspace => workspace.ownQueues.filter(({channels}) => channels?.includes('email'))
+export const mailQueues = workspace => workspace.ownQueues.filter(({channels}) => channels?.includes('email'))
 
 /** Takes a conversation, and shows it. @param {Workspace} workspace @param {string} path @param {object} body */
 async function take(workspace, path, body) {
@@ -36,8 +36,8 @@ async function take(workspace, path, body) {
   workspace.selectTaken(contact)
 }
 
-/** @param {Workspace} workspace @param {string[]} mailboxes */
-function startMail(workspace, mailboxes) {
+/** @param {Workspace} workspace @param {string[]} mailboxes @param {string} [to] */
+export function startMail(workspace, mailboxes, to) {
   const client_id = crypto.randomUUID()
   return openDialog({
     title: t('inbox-new-mail'),
@@ -48,7 +48,7 @@ function startMail(workspace, mailboxes) {
         inputmode: 'email',
         required: true,
         maxlength: 128,
-        value: workspace.selected?.contact.attributes.claimed_email,
+        value: to ?? workspace.selected?.contact.attributes.claimed_email,
       }),
       field({
         label: t('inbox-mailbox'),

@@ -54,6 +54,7 @@ const REPEAT_DAYS: u32 = 7;
 
 /// Arguments of `quorumcall report contacts`.
 #[derive(Debug, Args)]
+#[command(mut_args = list_unserved_of_all_days)]
 pub struct ContactsArgs {
     /// Period in which the contacts were closed.
     #[command(flatten)]
@@ -87,8 +88,7 @@ pub struct ContactsArgs {
     /// 7].
     #[arg(long, value_name = "DAYS", value_parser = clap::value_parser!(u32).range(1..=31), requires = "counted_as")]
     pub repeat_days: Option<u32>,
-    /// Only customers to call back, with their last attempt: those who abandoned or were dropped by
-    /// a failure, and have not reached an agent since.
+    /// Only unserved customers, with their last attempt. Covers all days unless --from is given.
     #[arg(long)]
     pub call_back: bool,
     /// Only contacts on this channel when they ended.
@@ -103,6 +103,14 @@ pub struct ContactsArgs {
     /// Read options.
     #[command(flatten)]
     pub read: ReadArgs,
+}
+
+/// Makes `--call-back` start at the oldest record by default.
+fn list_unserved_of_all_days(arg: clap::Arg) -> clap::Arg {
+    match arg.get_id() == "from" {
+        true => arg.default_value_if("call_back", "true", "1970-01-01T00:00:00Z"),
+        false => arg,
+    }
 }
 
 pub(super) fn run(
@@ -156,6 +164,10 @@ pub(crate) fn read(
     };
     limit.check(records.more)?;
     records.to_call_back = args.call_back;
+    records.live.retain(|live| live.stage == "stranded");
+    let now_ms = records.freshness.now_ms;
+    let stranded = records.live.iter().map(|live| LiveDetails::of(live.clone(), now_ms));
+    records.stranded = stranded.map(LiveDetails::search_hit).collect();
     records.period = Some(args.period(range, records.freshness.now_ms));
     if let Some(length) = args.by {
         records.assign_intervals(length)?;
@@ -167,10 +179,7 @@ impl ContactsArgs {
     /// Builds the query, without its paging.
     fn request(&self, clock: &CentreClock) -> api::ListRecordsRequest {
         let (from_ms, to_ms) = clock.range(&self.time);
-        let mut outcomes: Vec<i32> = self.outcomes.iter().map(|it| (*it).into()).collect();
-        if self.call_back && outcomes.is_empty() {
-            outcomes.extend(client::labels::CALL_BACK_OUTCOMES.map(i32::from));
-        }
+        let outcomes = self.outcomes.iter().map(|it| (*it).into()).collect();
         let has_days = self.counted_as.is_some_and(client::labels::depends_on_days);
         api::ListRecordsRequest {
             linearizable: self.read.linearizable,
@@ -184,6 +193,7 @@ impl ContactsArgs {
             outcomes,
             channel: self.channel.map(Into::into),
             unreached: self.call_back,
+            live: self.call_back && self.file.file.is_none(),
             counted_as: self.counted_as.map(Into::into),
             repeat_days: self.repeat_days.or(has_days.then_some(REPEAT_DAYS)),
             ..api::ListRecordsRequest::default()
@@ -239,6 +249,9 @@ pub(crate) struct ContactRecords {
     /// Whether earlier matches may have been cut off by the limit.
     pub more: bool,
     pub contacts: Vec<RecordRow>,
+    /// The unserved customers who still wait at an unreachable ingress or site.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    stranded: Vec<SearchHit>,
     /// The other ids of the requested customer, whose contacts are included.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub linked_customers: Vec<String>,
@@ -282,6 +295,11 @@ pub(crate) struct RecordRow {
 impl RecordRow {
     pub(crate) fn id(&self) -> &str {
         &self.contact
+    }
+
+    /// Returns the contact's last queue.
+    pub(crate) fn queue(&self) -> &str {
+        &self.record.contact.queue
     }
 
     fn of(stored: api::RecordedContact) -> Result<Self, Failure> {
@@ -393,6 +411,7 @@ impl ContactRecords {
                     more,
                     contacts,
                     live,
+                    stranded: Vec::new(),
                     period: None,
                     ending: None,
                     to_call_back: false,
@@ -460,7 +479,23 @@ impl ContactRecords {
                 recorded.record.contact.queue.clone(),
                 duration(recorded.waited_ms()),
                 recorded.contact.clone(),
-                text(&recorded.record.contact.outcome.0).into_owned(),
+                match recorded.record.has_left_flow() {
+                    true => tr!("outcome-left-flow").to_owned(),
+                    false => text(&recorded.record.contact.outcome.0).into_owned(),
+                },
+            ]);
+        }
+        for live in &self.stranded {
+            table.row([
+                String::new(),
+                String::new(),
+                String::new(),
+                live.number.clone().unwrap_or_default(),
+                live.name.clone().unwrap_or_default(),
+                live.queue.clone().unwrap_or_default(),
+                live.waited_ms.map(duration).unwrap_or_default(),
+                live.id.clone(),
+                text(&live.state).into_owned(),
             ]);
         }
         table.text("no customers to call back")
@@ -508,7 +543,8 @@ impl Printable for ContactRecords {
             text += &warning;
             text.push('\n');
         }
-        let period = self.period.map(|period| period_footer(period, &self.clock));
+        let period = self.period.filter(|period| !self.to_call_back || period.from_ms > 0);
+        let period = period.map(|period| period_footer(period, &self.clock));
         text + &period.unwrap_or_else(|| self.clock.zone_footer()) + &self.freshness.footer()
     }
 }

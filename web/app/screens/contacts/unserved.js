@@ -1,0 +1,70 @@
+/** The actions and notices of the list of unserved customers. */
+import {openDialog} from '../../components/dialog.js'
+import {field} from '../../components/field.js'
+import {banner, button} from '../../components/widgets.js'
+import {change} from '../../core/api.js'
+import {formatPhone, isolate, joinParts} from '../../core/format.js'
+import {t} from '../../core/i18n.js'
+import {addressOf, customerName} from './contact.js'
+
+/**
+ * @typedef {import('./contact.js').ListedContact} ListedContact
+ * @typedef {import('../reports/directory.js').Directory} Directory
+ * @typedef {{contact: string, queue: string, site: string, customer: string | null}} StrandedContact
+ */
+
+/** Returns the workspace's click-to-dial link, if the contact has a number. @param {ListedContact} contact @param {Directory} directory */
+export function dialUrl(contact, directory) {
+  const call = addressOf(contact).replace(/[\s()-]/g, '')
+  if (!/^\+?\d{3,}$/.test(call)) return null
+  if (directory.entries.queue.get(contact.queue)?.channels?.includes('voice')) {
+    return `/#${new URLSearchParams({call, queue: contact.queue})}`
+  }
+  // A voicemail's queue may take only messages, so the agent chooses one.
+  return contact.attributes.voicemail ? `/#${new URLSearchParams({call})}` : null
+}
+
+/** Returns the workspace's link to a new e-mail, if the contact has an address. @param {ListedContact} contact */
+export function writeUrl(contact) {
+  const write = [addressOf(contact), contact.attributes.claimed_email].find(it => it && /^[^\s@]+@[^\s@]+$/.test(it))
+  return write ? `/#${new URLSearchParams({write})}` : null
+}
+
+/** Returns the button that calls the customer or writes to them, if either is possible. @param {ListedContact} contact @param {Directory} directory */
+export function reachButton(contact, directory) {
+  const [call, write] = [dialUrl(contact, directory), writeUrl(contact)]
+  if (call) return button(t('contacts-call'), {href: call, icon: 'phone', small: true})
+  return write && button(t('contacts-write'), {href: write, icon: 'mail', small: true})
+}
+
+/** Asks for a reason, and dismisses an entry. Resolves to whether it was dismissed. @param {ListedContact} contact @param {AbortSignal} signal */
+export const dismiss = (contact, signal) =>
+  openDialog({
+    title: t('contacts-dismiss-named', {name: isolate(customerName(contact))}),
+    body: field({
+      label: t('contacts-dismiss-reason'),
+      hint: t('contacts-dismiss-hint'),
+      name: 'reason',
+      required: true,
+      maxlength: 100,
+    }),
+    submitLabel: t('contacts-dismiss'),
+    signal,
+    onSubmit: form =>
+      change('POST', `/v1/contacts/${encodeURIComponent(contact.contact)}/dismiss`, {
+        queue: contact.queue,
+        reason: new FormData(form).get('reason'),
+      }),
+  })
+
+/** @param {StrandedContact[]} stranded @param {Directory} directory */
+export function strandedBanners(stranded, directory) {
+  const bySite = Map.groupBy(stranded, contact => contact.site)
+  return [...bySite].map(([site, contacts]) =>
+    banner({
+      tone: 'warn',
+      title: t('contacts-stranded', {site: isolate(directory.name('site', site)), count: contacts.length}),
+      detail: joinParts(contacts.map(({customer}) => isolate(formatPhone(customer ?? '')))),
+    }),
+  )
+}
