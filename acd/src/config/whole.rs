@@ -41,6 +41,9 @@ macro_rules! objects {
                 match self {
                     Self::Queue(queue) => options.max(queue.treatment.since()),
                     Self::Flow(flow) if flow.dials_extensions() => level::FLOW_DESTINATIONS,
+                    Self::ChannelConfig(channel) if crate::features::channels::has_aliases(channel) => {
+                        level::MAIL_DESCENT
+                    }
                     Self::Agent(agent) if agent.has_softphone() => options.max(level::SOFTPHONE),
                     _ => options,
                 }

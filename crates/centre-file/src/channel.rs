@@ -112,6 +112,8 @@ struct MailboxFields {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     private_addresses: Vec<String>,
     sent_folder: Option<String>,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    aliases: Vec<String>,
     #[serde(default, rename = "rule", skip_serializing_if = "Vec::is_empty")]
     #[serde(serialize_with = "write_rules", deserialize_with = "read_rules")]
     rules: Vec<MailRule>,

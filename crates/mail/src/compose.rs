@@ -1,15 +1,17 @@
 //! Composes a reply with its threading headers, signature, quoted history and attachments.
 
+use jiff::Timestamp;
 use lettre::message::header::{ContentTransferEncoding, ContentType, HeaderName, HeaderValue};
 use lettre::message::{Attachment, Body, Mailbox as NamedAddress, MultiPart, SinglePart};
 use lettre::{Address, Message};
+use mail_thread::{MailKind, MailThread, ThreadMail};
 use messaging::OutgoingReply;
 use proto::stored::v1::MessageAttachment;
 
 use crate::config::MailboxConfig;
 use crate::error::MailError;
 use crate::forward;
-use crate::participants::{MailThread, ThreadMail};
+use crate::own_addresses::contains_address;
 use crate::text::single_line;
 use crate::thread::{OwnMessageId, correspondence_tag};
 
@@ -28,57 +30,70 @@ fn own_message_id(
     id.format(contact, seq, config.address.email.domain())
 }
 
-/// Returns the agent's subject, or else the latest earlier one with a prefix.
-fn subject_of(reply: &OutgoingReply, earlier: &[&ThreadMail<'_>]) -> String {
+/// Returns the agent's subject, or else the nearest ancestor's with a prefix.
+fn subject_of(reply: &OutgoingReply, ancestors: &[&ThreadMail<'_>]) -> String {
     if !reply.content.subject.is_empty() {
         return single_line(&reply.content.subject, usize::MAX);
     }
-    let latest = earlier.iter().map(|mail| &mail.content.subject).rfind(|it| !it.is_empty());
+    let latest = ancestors.iter().map(|mail| &mail.content.subject).find(|it| !it.is_empty());
     let subject = single_line(latest.map_or("", |it| it), usize::MAX);
     let prefix = if reply.content.is_forward { "Fwd:" } else { "Re:" };
     let has_prefix = subject.to_lowercase().starts_with(&prefix.to_lowercase());
     if has_prefix { subject } else { format!("{prefix} {subject}") }
 }
 
-/// Returns the Message-IDs that precede a reply, the parent last.
+/// Returns the Message-IDs that precede a reply, the parent last. A relay may have replaced the ids
+/// of sent mails, so a received ancestor is preferred.
 fn references_of(
     config: &MailboxConfig,
     reply: &OutgoingReply,
-    earlier: &[&ThreadMail<'_>],
+    ancestors: &[&ThreadMail<'_>],
 ) -> Vec<String> {
-    let ids = match (earlier.iter().rfind(|mail| mail.is_received), earlier.first()) {
-        (Some(ThreadMail { content, .. }), _) if content.message_id.is_empty() => Vec::new(),
-        (Some(ThreadMail { content, .. }), _) => {
+    let received = ancestors.iter().find(|mail| mail.kind == MailKind::Received);
+    let sent = ancestors.iter().rfind(|mail| mail.kind == MailKind::Sent);
+    let ids = match (received, sent) {
+        (Some(ThreadMail { content, .. }), _) if !content.message_id.is_empty() => {
             content.references.iter().chain([&content.message_id]).cloned().collect()
         }
         // An agent follows up on a mail that has had no answer.
-        (None, Some(ThreadMail { content, record, .. })) => {
-            let id = |to: &String| {
-                own_message_id(config, reply, (&record.contact, record.seq), to, &content.subject)
-            };
-            content.to.first().map(id).into_iter().collect()
+        (None, Some(ThreadMail { content, record, position, .. })) => {
+            let message = (record.contact.as_str(), record.seq);
+            vec![own_message_id(config, reply, message, &position.reply_to, &content.subject)]
         }
-        (None, None) => Vec::new(),
+        _ => Vec::new(),
     };
     ids.iter().map(|id| format!("<{id}>")).collect()
+}
+
+/// Returns the alias to which the nearest received ancestor was sent, or else the mailbox's address.
+/// Only configured aliases are used, because servers reject other senders.
+fn sender_of(config: &MailboxConfig, ancestors: &[&ThreadMail<'_>]) -> NamedAddress {
+    let alias = ancestors
+        .iter()
+        .map(|mail| mail.content.own_address.as_str())
+        .find(|address| !address.is_empty())
+        .filter(|address| contains_address(&config.aliases, address))
+        .and_then(parse_recipient);
+    let email = alias.unwrap_or_else(|| config.address.email.clone());
+    NamedAddress::new(config.address.name.clone(), email)
 }
 
 /// Composes a mail. A forward must have been completed by [`forward::load`].
 pub(crate) fn compose(config: &MailboxConfig, reply: &OutgoingReply) -> Result<Message, MailError> {
     let (thread, content) = (MailThread::new(&reply.history), &reply.content);
     let no_address = || MailError::Undeliverable("the mail has no valid reply address".to_owned());
-    let first = content.to.first().or(thread.last_writer()).ok_or_else(no_address)?;
-    let recipients: Vec<_> =
-        [first].into_iter().chain(content.to.iter().skip(1)).chain(&content.cc).collect();
-    let earlier = if content.is_forward {
-        thread.0.iter().collect()
+    let first = thread.first_recipient(content).ok_or_else(no_address)?;
+    let others = content.to.iter().skip(1).chain(&content.cc).map(String::as_str);
+    let recipients: Vec<_> = [first].into_iter().chain(others).collect();
+    let ancestors = if content.is_forward {
+        thread.mails().iter().rev().collect()
     } else {
-        thread.continued_by(&recipients)
+        thread.ancestors_of(content)
     };
-    let subject = subject_of(reply, &earlier);
+    let subject = subject_of(reply, &ancestors);
     let id = own_message_id(config, reply, (&reply.contact, reply.seq), first, &subject);
     let mut mail = Message::builder()
-        .from(config.address.clone())
+        .from(sender_of(config, &ancestors))
         .subject(subject)
         // Sending services replace the Message-ID, but their bounces return this copy.
         .raw_header(HeaderValue::new(
@@ -90,10 +105,13 @@ pub(crate) fn compose(config: &MailboxConfig, reply: &OutgoingReply) -> Result<M
         let address = NamedAddress::new(None, parse_recipient(address).ok_or_else(no_address)?);
         mail = if at < content.to.len().max(1) { mail.to(address) } else { mail.cc(address) };
     }
-    let references = references_of(config, reply, &earlier);
+    let mut references = references_of(config, reply, &ancestors);
     if let Some(parent) = references.last() {
-        mail = mail.in_reply_to(parent.clone()).references(references.join(" "));
+        mail = mail.in_reply_to(parent.clone());
     }
+    // Answers repeat `References`, so they cite our id even if a relay replaces the Message-ID.
+    references.push(format!("<{id}>"));
+    mail = mail.references(references.join(" "));
     let mut text = reply.content.text.trim_end().to_owned();
     if reply.is_automatic {
         // Nothing is quoted, so that a forged sender cannot relay spam through the mailbox.
@@ -154,7 +172,7 @@ fn quote_history(config: &MailboxConfig, earlier: &[&ThreadMail<'_>]) -> String 
     let quoted = earlier.iter().rev().map(|mail| {
         (
             mail,
-            if mail.is_received {
+            if mail.kind == MailKind::Received {
                 mail.content.reply_to.as_str()
             } else {
                 config.address.email.as_ref()
@@ -163,7 +181,9 @@ fn quote_history(config: &MailboxConfig, earlier: &[&ThreadMail<'_>]) -> String 
     });
     let mut text = String::new();
     for (depth, (message, address)) in quoted.take(QUOTED_MESSAGES_MAX).enumerate() {
-        let (marks, at) = ("> ".repeat(depth), message.at.strftime("%Y-%m-%d %H:%M UTC"));
+        let at =
+            Timestamp::from_millisecond(message.record.at_ms.cast_signed()).unwrap_or_default();
+        let (marks, at) = ("> ".repeat(depth), at.strftime("%Y-%m-%d %H:%M UTC"));
         text += &format!("\n{}\n{marks}{at}, <{address}>:", marks.trim_end());
         for line in lines_before_quote(&message.content.text) {
             text += format!("\n{marks}> {line}").trim_end();
@@ -256,7 +276,7 @@ mod tests {
             ParsedMail::parse(&answer(&[("olena@пошта.test", "Hi")]).unwrap().formatted()).headers
         };
         let mut headers = send();
-        assert!(headers.references.is_empty() && headers.to.is_ascii());
+        assert!(headers.references == [headers.message_id.clone()] && headers.to.is_ascii());
         assert_eq!(headers.message_id, send().message_id);
         (headers.reply_to, headers.references) =
             (headers.to.clone(), vec![headers.message_id.clone()]);

@@ -4,6 +4,7 @@ use std::net::{IpAddr, SocketAddr};
 use std::path::{Path, PathBuf};
 use std::{fmt, fs, io};
 
+use acd::features::channels::validate_aliases;
 use acd::ids::{InboxId, QueueId};
 use hyper::Uri;
 use i18n::error_text;
@@ -31,6 +32,8 @@ pub struct MailboxToml {
     name: String,
     queue: String,
     address: String,
+    #[serde(default)]
+    aliases: Vec<String>,
     imap: Option<String>,
     smtp: Option<String>,
     user: Option<String>,
@@ -59,6 +62,8 @@ pub struct MailboxConfig {
     /// The queue of new conversations.
     pub queue: QueueId,
     pub(crate) address: NamedAddress,
+    /// Further addresses that reach the mailbox, and from which their mail is answered.
+    pub(crate) aliases: Vec<String>,
     pub(crate) imap: Endpoint,
     pub(crate) smtp: Endpoint,
     pub(crate) user: String,
@@ -119,11 +124,13 @@ impl MailboxConfig {
             private_addresses,
             rules,
             sent_folder,
+            aliases,
         } = mailbox.clone();
         let table = MailboxToml {
             name: channel.id.clone(),
             queue: channel.queue.clone(),
             address,
+            aliases,
             imap: Some(imap),
             smtp: Some(smtp),
             user,
@@ -138,6 +145,11 @@ impl MailboxConfig {
         let invalid = |text: String| error_text!("channel-settings-invalid", text);
         let config = table.into_config(Path::new(""), Some(password)).map_err(invalid)?;
         Ok(Self { private_allowlist, rules: rules::compile(&rules).map_err(invalid)?, ..config })
+    }
+
+    /// Returns the mailbox's address, and then its aliases.
+    pub(crate) fn own_addresses(&self) -> Vec<String> {
+        [self.address.email.to_string()].into_iter().chain(self.aliases.iter().cloned()).collect()
     }
 
     pub(crate) async fn resolve(&self, server: &Endpoint) -> io::Result<Vec<SocketAddr>> {
@@ -163,6 +175,9 @@ impl MailboxToml {
     ) -> Result<MailboxConfig, String> {
         let address: NamedAddress = self.address.parse().map_err(
             |_| "`address` must be an e-mail address, such as \"Shop <support@shop.example>\"",
+        )?;
+        validate_aliases(&self.aliases).map_err(
+            |_| "`aliases` must be at most 50 addresses, such as \"billing@shop.example\"",
         )?;
         let (imap, smtp) = self.oauth.as_ref().map(OAuthToml::default_servers).unzip();
         let login = match (self.password_file, self.oauth, password) {
@@ -203,6 +218,7 @@ impl MailboxToml {
             smtp: Endpoint::parse(self.smtp.as_deref().or(smtp), "smtp", 465, 587)?,
             user,
             address,
+            aliases: self.aliases,
             login,
             smtp_login,
             smtp_helo,
@@ -347,6 +363,7 @@ pub(crate) mod tests {
             (format!("{PASSWORD}{MICROSOFT}"), "either `password_file`"),
             (format!("{PASSWORD}ca_file = 'secret'"), "no PEM certificate"),
             (format!("{PASSWORD}signature = '{}'", "x".repeat(4_001)), "`signature` exceeds"),
+            (format!("{PASSWORD}aliases = ['billing']"), "`aliases`"),
             (format!("{PASSWORD}smtp_helo = 'a b.test'"), "`smtp_helo`"),
             (format!("{PASSWORD}smtp_auth = false\nsmtp_user = 'a'"), "excludes"),
             (MICROSOFT.replace("tenant", "#"), "`oauth.tenant`"),

@@ -3,6 +3,7 @@
 //! The agent's message names the mails, so a mail that arrives later is never included unseen.
 
 use jiff::Timestamp;
+use mail_thread::{MailThread, message_name};
 use messaging::{InboxError, OutgoingReply};
 use proto::api::v1::RecordedMessage;
 use proto::api::v1::recorded_message::Delivery;
@@ -10,7 +11,6 @@ use proto::stored::v1::MessageAuthor;
 use upstream::originals::{OriginalError, OriginalPart};
 
 use crate::config::MailboxConfig;
-use crate::participants::MailThread;
 use crate::text::single_line;
 
 const MAILS_MAX: usize = 10;
@@ -22,16 +22,13 @@ fn undeliverable(reason: &str) -> InboxError {
 }
 
 /// Returns the mails that `forward` names, oldest first. If it names none, returns the latest
-/// received mails that the thread's first correspondent has, which excludes side conversations.
+/// received mails that the customer wrote or got, which excludes side conversations.
 fn select(forward: &OutgoingReply) -> Result<Vec<RecordedMessage>, InboxError> {
     let names = &forward.content.references;
     if names.is_empty() {
         let thread = MailThread::new(&forward.history);
-        let first = thread.0.first().and_then(|mail| {
-            if mail.is_received { Some(&mail.content.reply_to) } else { mail.content.to.first() }
-        });
-        let mut mails = first.map(|first| thread.delivered_to(&[first])).unwrap_or_default();
-        mails.retain(|mail| mail.is_received);
+        let mails: Vec<_> =
+            thread.mails().iter().filter(|it| it.position.is_customer_mail).collect();
         if mails.is_empty() {
             return Err(undeliverable("the conversation has no mail to forward"));
         }
@@ -41,15 +38,15 @@ fn select(forward: &OutgoingReply) -> Result<Vec<RecordedMessage>, InboxError> {
     if names.len() > MAILS_MAX {
         return Err(undeliverable(&format!("a forward can include at most {MAILS_MAX} mails")));
     }
-    let name_of = |record: &RecordedMessage| format!("{} {}", record.contact, record.seq);
     let is_mail = |record: &RecordedMessage| match record.message.as_ref().map(|it| it.author()) {
         Some(MessageAuthor::Customer) => true,
         Some(MessageAuthor::Agent) => record.delivery() == Delivery::Sent,
         _ => false,
     };
-    let named = forward.history.iter().filter(|it| names.contains(&name_of(it)) && is_mail(it));
+    let named =
+        forward.history.iter().filter(|it| names.contains(&message_name(it)) && is_mail(it));
     let mails: Vec<_> = named.cloned().collect();
-    if !names.iter().all(|name| mails.iter().any(|mail| name_of(mail) == *name)) {
+    if !names.iter().all(|name| mails.iter().any(|mail| message_name(mail) == *name)) {
         return Err(undeliverable(
             "a mail to forward was not delivered, or is not among the conversation's latest messages",
         ));
@@ -91,12 +88,15 @@ where
             return Err(undeliverable("the mails to forward exceed 25 MB"));
         }
         for (index, file) in content.attachments.iter().enumerate() {
-            if !is_received {
-                let reason = format!("cannot forward {}: sent files are not stored", file.name);
-                return Err(InboxError::Undeliverable(reason));
-            }
-            let fetched = fetch(content.locator.clone(), OriginalPart::Attachment(index)).await;
-            whole.files.push(fetched.map_err(|error| failure(&file.name, error))?);
+            whole.files.push(if is_received {
+                let fetched = fetch(content.locator.clone(), OriginalPart::Attachment(index)).await;
+                fetched.map_err(|error| failure(&file.name, error))?
+            } else {
+                let sent =
+                    forward.forwarded_files.iter().find(|it| file.asset.as_ref() == Some(&it.0));
+                let reason = format!("cannot forward {}: the file is no longer stored", file.name);
+                sent.ok_or(InboxError::Undeliverable(reason))?.1.clone()
+            });
             whole.content.attachments.push(file.clone());
         }
     }

@@ -13,11 +13,12 @@ mod download;
 mod error;
 mod forward;
 mod imap;
+mod import;
 mod mailbox;
 mod message;
 mod oauth;
 mod original;
-mod participants;
+mod own_addresses;
 mod reader;
 mod responses;
 mod rules;
@@ -27,6 +28,8 @@ mod server_tests;
 mod smtp;
 mod text;
 mod thread;
+#[cfg(test)]
+mod thread_property_tests;
 #[cfg(test)]
 mod thread_tests;
 mod triage;

@@ -17,7 +17,6 @@ use crate::download::{MailDownload, MailDownloader};
 use crate::error::MailError;
 use crate::imap::ImapConnection;
 use crate::message::{MailHeaders, run_parser};
-use crate::participants::MailThread;
 use crate::rules::routing_of;
 use crate::text::digest;
 use crate::thread::address_key;
@@ -34,11 +33,9 @@ pub(crate) struct ReadMail {
 
 impl ReadMail {
     /// Moves the mail into the first related thread in which its sender has taken part.
-    async fn into_threaded(mut self, sink: &InboxSink) -> Result<IncomingMessage, InboxError> {
+    pub async fn into_threaded(mut self, sink: &InboxSink) -> Result<IncomingMessage, InboxError> {
         for thread in &self.related_threads {
-            if MailThread::new(&sink.read_thread(thread).await?)
-                .is_answered_by(&self.message.content)
-            {
+            if crate::thread::is_answer(&sink.read_thread(thread).await?, &self.message.content) {
                 self.message.thread = ThreadKey::new(thread)?;
                 break;
             }
@@ -91,7 +88,9 @@ impl MailReader {
                 }
             }
             sink.report_caught_up();
-            connection.wait_for_mail().await?;
+            if !crate::import::advance(self, account, &mut connection, &mut cursor, sink).await? {
+                connection.wait_for_mail().await?;
+            }
         }
     }
 
@@ -108,7 +107,7 @@ impl MailReader {
         let (summary, raw, parsed) = match download {
             MailDownload::Skipped => return Ok(None),
             MailDownload::Complete { summary, raw } if !raw.is_empty() => {
-                let (raw, own_address) = (Arc::new(raw), account.config.address.email.to_string());
+                let (raw, own_address) = (Arc::new(raw), account.config.own_addresses());
                 let shared = raw.clone();
                 (summary, shared, run_parser(move || triage(&raw, summary, &own_address)).await)
             }

@@ -7,6 +7,7 @@ use i18n::fold;
 use proto::stored::v1::MessageContent;
 use serde::Deserialize;
 
+use crate::MailboxConfig;
 use crate::thread::address_key;
 
 /// A `[[mailbox.rule]]` table, before validation.
@@ -34,6 +35,13 @@ pub(crate) struct RoutingRule {
     from: Option<String>,
     subject: Option<String>,
     routing: MailRouting,
+}
+
+impl MailboxConfig {
+    /// Iterates over the effects of the mailbox's rules.
+    pub fn routings(&self) -> impl Iterator<Item = &MailRouting> {
+        self.rules.iter().map(|rule| &rule.routing)
+    }
 }
 
 pub(crate) fn compile(rules: &[MailRule]) -> Result<Vec<RoutingRule>, String> {

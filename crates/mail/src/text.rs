@@ -1,7 +1,6 @@
 //! Bounding and hashing of untrusted text.
 
-use data_encoding::HEXLOWER;
-use ring::digest::{Context, SHA256};
+pub(crate) use mail_thread::digest;
 
 /// Returns the longest prefix of `text` that has at most `bytes_max` bytes.
 pub(crate) fn prefix(text: &str, bytes_max: usize) -> &str {
@@ -18,15 +17,4 @@ pub(crate) fn single_line(text: &str, bytes_max: usize) -> String {
 
 pub(crate) fn contains_any(text: &str, phrases: &[&str]) -> bool {
     phrases.iter().any(|phrase| text.contains(phrase))
-}
-
-/// Returns the first `bytes` bytes of the SHA-256 of `fields`, in hexadecimal. The results are
-/// stored and sent in Message-IDs, so the encoding must not change.
-pub(crate) fn digest(bytes: usize, fields: &[&str]) -> String {
-    let mut context = Context::new(&SHA256);
-    for field in fields {
-        context.update(&(field.len() as u64).to_be_bytes());
-        context.update(field.as_bytes());
-    }
-    HEXLOWER.encode(&context.finish().as_ref()[..bytes])
 }

@@ -1,52 +1,24 @@
 //! Thread keys.
 //!
-//! A thread is one correspondent writing about one subject under one root Message-ID. Its key is a
-//! hash of the three. Our own Message-IDs embed the key, so an answer finds its thread even if its
-//! mail client drops `References`, or the thread began as a web form. Another participant's answer
-//! has a key of its own, and joins a related thread only if that thread lists its sender.
+//! A new thread's key is a hash of its correspondent, subject and root Message-ID. Our own
+//! Message-IDs embed the key, so a mail that cites one finds its thread, whoever sends it. Another
+//! participant's answer to the customer's own mail has a key of its own, and joins a related thread
+//! only if that thread lists its sender.
+
+use mail_thread::{MailThread, THREAD_KEY_BYTES};
+pub(crate) use mail_thread::{OwnMessageId, address_key};
+use proto::api::v1::RecordedMessage;
+use proto::stored::v1::MessageContent;
 
 use crate::message::MailHeaders;
 use crate::text::digest;
 
-const THREAD_KEY_BYTES: usize = 16;
 /// Each related thread costs a read from the cluster.
 const RELATED_THREADS_MAX: usize = 8;
 /// The number of a subject's letters and digits that are compared. Clients shorten long subjects.
 const TOPIC_CHARS_MAX: usize = 60;
 /// The maximum length of a prefix such as `Re`, `AW` or `Відповідь`.
 const PREFIX_CHARS_MAX: usize = 10;
-
-/// The fields of a Message-ID that a gateway generated.
-pub(crate) struct OwnMessageId<'a> {
-    pub thread: &'a str,
-    /// Whether the mail was an acknowledgement instead of an agent's reply.
-    pub is_automatic: bool,
-    /// The [`correspondence_tag`] of the mail's recipient and subject.
-    pub tag: &'a str,
-}
-
-impl<'a> OwnMessageId<'a> {
-    pub fn parse(id: &'a str) -> Option<Self> {
-        let mut fields = id.split('.');
-        let is_automatic = match fields.next()? {
-            "qc" => false,
-            "qca" => true,
-            _ => return None,
-        };
-        let is_key = |key: &&str| {
-            key.len() == 2 * THREAD_KEY_BYTES && key.bytes().all(|byte| byte.is_ascii_hexdigit())
-        };
-        Some(Self { is_automatic, thread: fields.next().filter(is_key)?, tag: fields.next()? })
-    }
-
-    /// Formats the Message-ID of message `seq` of `contact`. It is deterministic, so that a mail
-    /// system can recognise a second copy after a takeover.
-    pub fn format(&self, contact: &str, seq: u32, domain: &str) -> String {
-        let kind = if self.is_automatic { "qca" } else { "qc" };
-        let unique = digest(6, &[contact, &seq.to_string()]);
-        format!("{kind}.{}.{}.{unique}@{domain}", self.thread, self.tag)
-    }
-}
 
 /// Returns the ancestors of a mail that a gateway sent, newest first.
 pub(crate) fn own_ancestors(headers: &MailHeaders) -> impl Iterator<Item = OwnMessageId<'_>> {
@@ -55,8 +27,7 @@ pub(crate) fn own_ancestors(headers: &MailHeaders) -> impl Iterator<Item = OwnMe
 
 /// Returns the thread of a customer's mail. `fallback_root` replaces a missing Message-ID.
 pub(crate) fn thread_key(headers: &MailHeaders, fallback_root: &str) -> String {
-    let tag = correspondence_tag(&headers.reply_to, &headers.subject);
-    if let Some(ancestor) = own_ancestors(headers).find(|ancestor| ancestor.tag == tag) {
+    if let Some(ancestor) = own_ancestors(headers).next() {
         return ancestor.thread.to_owned();
     }
     let root = headers.references.first().unwrap_or(&headers.message_id);
@@ -66,11 +37,9 @@ pub(crate) fn thread_key(headers: &MailHeaders, fallback_root: &str) -> String {
 
 /// Returns the other threads that a mail may answer, the most likely first.
 pub(crate) fn related_threads(headers: &MailHeaders) -> Vec<String> {
-    let tag = correspondence_tag(&headers.reply_to, &headers.subject);
-    let is_known = own_ancestors(headers).any(|ancestor| ancestor.tag == tag);
+    let is_known = own_ancestors(headers).next().is_some();
     let Some(root) = headers.references.first().filter(|_| !is_known) else { return Vec::new() };
-    let mut threads =
-        Vec::from_iter(own_ancestors(headers).map(|ancestor| ancestor.thread.to_owned()));
+    let mut threads = Vec::new();
     for address in [&headers.reply_to].into_iter().chain(&headers.all_to).chain(&headers.cc) {
         for subject in [&headers.subject, without_trailing_tags(&headers.subject)] {
             threads
@@ -82,9 +51,14 @@ pub(crate) fn related_threads(headers: &MailHeaders) -> Vec<String> {
     threads
 }
 
-/// Returns whether two subjects differ only by prefixes, and by tags such as a ticket number.
-pub(crate) fn is_same_topic(one: &str, other: &str) -> bool {
-    topic(without_trailing_tags(one)) == topic(without_trailing_tags(other))
+/// Returns whether `mail` is a participant's answer on one of the subjects of a related thread.
+pub(crate) fn is_answer(history: &[RecordedMessage], mail: &MessageContent) -> bool {
+    let (thread, subject) = (MailThread::new(history), topic(without_trailing_tags(&mail.subject)));
+    thread.includes(&mail.reply_to)
+        && thread
+            .mails()
+            .iter()
+            .any(|it| topic(without_trailing_tags(&it.content.subject)) == subject)
 }
 
 fn without_trailing_tags(mut subject: &str) -> &str {
@@ -94,13 +68,6 @@ fn without_trailing_tags(mut subject: &str) -> &str {
         subject = rest;
     }
     subject
-}
-
-/// Returns the form in which addresses are compared.
-pub(crate) fn address_key(address: &str) -> String {
-    let (user, domain) = address.rsplit_once('@').unwrap_or((address, ""));
-    let domain = idna::domain_to_ascii(domain).unwrap_or_else(|_| domain.to_owned());
-    format!("{user}@{domain}").to_lowercase()
 }
 
 /// Returns a short hash that changes with the correspondent or the topic.

@@ -31,7 +31,7 @@ fn record(author: MessageAuthor, content: MessageContent, delivery: Delivery) ->
 /// Returns the record of a received mail. `rest` has further headers, an empty line and the body.
 fn received(from: &str, rest: &str) -> RecordedMessage {
     let raw = format!("From: {from}\nSubject: Refund\nMessage-ID: <1@c>\n{rest}");
-    let mail = triage(raw.as_bytes(), MailSummary::default(), "support@shop.test");
+    let mail = triage(raw.as_bytes(), MailSummary::default(), &sample_config().own_addresses());
     record(MessageAuthor::Customer, mail.content, Delivery::Unspecified)
 }
 
@@ -152,6 +152,16 @@ fn reply_with_a_new_recipient_stays_in_its_thread() {
     assert!(ParsedMail::parse(&formatted(&reply)).headers.references.contains(&"1@c".to_owned()));
 }
 
+#[test]
+fn reply_goes_to_the_changed_customer_without_the_colleagues_text() {
+    let mut change = record(MessageAuthor::System, addressed(&[], TARAS), Delivery::Unspecified);
+    change.message.as_mut().unwrap().id = acd::features::conversations::CUSTOMER_CHANGE_ID.into();
+    let reply = outgoing(addressed(&[], "New"), &[received(OLENA, "\nHe is rude."), change]);
+    let raw = formatted(&reply);
+    let mail = ParsedMail::parse(&raw);
+    assert_eq!([mail.text(), mail.headers.to], ["New", TARAS]);
+}
+
 #[tokio::test]
 async fn forward_keeps_quoted_and_forwarded_parts() {
     let history = [received(OLENA, &format!("To: support@shop.test\n\n{NESTED}"))];
@@ -204,6 +214,20 @@ async fn forward_of_a_note_or_an_undelivered_or_unknown_mail_fails() {
     }
     assert_undeliverable(send_forward(&history, &[1; 11], None).await, "at most 10");
     assert_undeliverable(send_forward(&[], &[], None).await, "no mail to forward");
+}
+
+#[tokio::test]
+async fn forward_includes_the_files_that_an_agent_sent() {
+    let asset = proto::stored::v1::Asset { id: vec![7; 32].into(), bytes: 5 };
+    let file = MessageAttachment { asset: Some(asset.clone()), ..Default::default() };
+    let content = MessageContent { attachments: vec![file], ..addressed(&[OLENA], "Attached") };
+    let history = [record(MessageAuthor::Agent, content, Delivery::Sent)];
+    let references = vec!["c1 1".into()];
+    let content = MessageContent { is_forward: true, references, ..addressed(&[TARAS], "FYI") };
+    let forwarded_files = vec![(asset, b"offer".to_vec())];
+    let reply = OutgoingReply { forwarded_files, ..outgoing(content, &history) };
+    let whole = forward::load(&reply, |_, _| ready(Err(OriginalError::Gone))).await.unwrap();
+    assert_eq!(whole.files, [b"offer"]);
 }
 
 #[tokio::test]

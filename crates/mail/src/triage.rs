@@ -6,6 +6,7 @@ use proto::stored::v1::MessageContent;
 use crate::imap::MailSummary;
 use crate::message::{DeliveryReport, MailHeaders, MailOrigin, ParsedMail, fingerprint};
 use crate::original::MailLocator;
+use crate::own_addresses::{self, contains_address};
 use crate::text::digest;
 use crate::thread::{OwnMessageId, own_ancestors, related_threads, thread_key};
 
@@ -99,9 +100,10 @@ impl TriagedMail {
     }
 }
 
-/// Parses and classifies a mail.
-pub(crate) fn triage(raw: &[u8], summary: MailSummary, own_address: &str) -> TriagedMail {
-    let parsed = ParsedMail::parse(raw);
+/// Parses and classifies a mail. `own` has the mailbox's address and then its aliases.
+pub(crate) fn triage(raw: &[u8], summary: MailSummary, own: &[String]) -> TriagedMail {
+    let mut parsed = ParsedMail::parse(raw);
+    let own_address = own_addresses::resolve(&mut parsed.headers, own);
     let (headers, fingerprint) = (&parsed.headers, fingerprint(raw));
     let mut content = parsed.content(summary.bytes, summary.is_oversized());
     let files: String = content.attachments.iter().map(|file| file.name.as_str()).collect();
@@ -113,14 +115,12 @@ pub(crate) fn triage(raw: &[u8], summary: MailSummary, own_address: &str) -> Tri
     let id = digest(16, &[&fingerprint, &content.text, &files, &delivery]);
     content.locator = MailLocator::new(summary.uid, fingerprint, &headers.message_id).to_string();
 
-    own_address.clone_into(&mut content.own_address);
+    content.own_address.clone_from(&own_address);
     let mut mail = TriagedMail::routed(headers, id, content);
-    if OwnMessageId::parse(&headers.message_id).is_some()
-        && headers.from.eq_ignore_ascii_case(own_address)
-    {
+    if OwnMessageId::parse(&headers.message_id).is_some() && contains_address(own, &headers.from) {
         mail.attribute_to(&headers.to);
         mail.handling = MessageHandling::Notice(SetAsideReason::OwnMessage);
-    } else if let Some(report) = DeliveryReport::parse(&parsed, &mail.content.text, own_address) {
+    } else if let Some(report) = DeliveryReport::parse(&parsed, &mail.content.text, &own_address) {
         mail.apply_report(report);
     } else if headers.origin == MailOrigin::AutoResponder {
         if let Some(sent) = own_ancestors(headers).next() {
@@ -128,7 +128,7 @@ pub(crate) fn triage(raw: &[u8], summary: MailSummary, own_address: &str) -> Tri
         }
         mail.content.is_echo = true;
         // The `Reply-To` of an absence notice names a deputy instead of the customer.
-        if !headers.from.is_empty() && !headers.from.eq_ignore_ascii_case(own_address) {
+        if !headers.from.is_empty() && !contains_address(own, &headers.from) {
             mail.customer.clone_from(&headers.from);
         }
         mail.handling = MessageHandling::Notice(SetAsideReason::AutomaticReply);
@@ -137,7 +137,7 @@ pub(crate) fn triage(raw: &[u8], summary: MailSummary, own_address: &str) -> Tri
         mail.may_acknowledge = headers.origin == MailOrigin::Person
             && headers.references.is_empty()
             && !headers.reply_to.is_empty()
-            && !headers.reply_to.eq_ignore_ascii_case(own_address);
+            && !contains_address(own, &headers.reply_to);
     }
     mail
 }
@@ -161,7 +161,7 @@ mod tests {
     const THREAD: &str = "0123456789abcdef0123456789abcdef";
 
     fn receive(raw: &str) -> TriagedMail {
-        triage(raw.as_bytes(), MailSummary::default(), "support@shop.test")
+        triage(raw.as_bytes(), MailSummary::default(), &["support@shop.test".to_owned()])
     }
 
     fn own_id(is_automatic: bool) -> String {
@@ -180,8 +180,12 @@ mod tests {
             {
                 assert_eq!(thread("From: Olena@Customer.test", subject, parent), expected);
             }
-            assert_ne!(thread(OLENA, "Re: Order 8", parent), expected);
-            assert_ne!(thread("From: taras@customer.test", "Re: Order 7", parent), expected);
+            // Only a mail that cites one of ours joins regardless of its sender and subject.
+            for (from, subject) in
+                [(OLENA, "Re: Order 8"), ("From: taras@customer.test", "Re: Order 7")]
+            {
+                assert_eq!(thread(from, subject, parent) == expected, expected == THREAD);
+            }
             assert_ne!(thread(OLENA, "Order 7", "2@c"), expected);
         }
     }

@@ -11,12 +11,17 @@ import {badge, button} from './widgets.js'
 /**
  * @typedef {{name: string, size: number}} Attachment
  * @typedef {{
+ *   reply_to: string, reply_all_cc: string[], side: boolean, unverified: boolean, default_parent: boolean,
+ *   customer_mail: boolean,
+ * }} MailPosition An e-mail's position in its thread.
+ * @typedef {{
  *   contact: string, seq: number, at: string | null, author: string, text: string, attachments: Attachment[],
  *   agent?: string | null, sender_name?: string | null, client_id?: string | null,
  *   subject?: string | null, reply_to?: string | null, truncated?: boolean, has_html?: boolean,
  *   has_original?: boolean, delivery?: string | null, failure?: string | null, undelivered_contact?: string | null,
  *   possibly_answered?: boolean, from?: string | null, to?: string[], cc?: string[], own_address?: string | null,
  *   forward?: boolean, note?: boolean, reminder?: boolean, channel?: string,
+ *   mail?: MailPosition | null, customer_change?: boolean,
  * }} Message `seq` is 0 until a quorum has stored the message.
  * @typedef {object} RenderOptions
  * @property {string} [customer] The customer's name.
@@ -25,6 +30,7 @@ import {badge, button} from './widgets.js'
  * @property {string | false} [typing] The label of the typing indicator.
  * @property {string | false} [event] A closing line, such as "The customer has left".
  * @property {((message: Message) => void) | false} [onEdit] Returns a failed reply to the reply box.
+ * @property {((message: Message) => HTMLElement | null) | false} [actions] Builds the buttons below a message.
  */
 
 /** A reader within this distance of the end follows new messages. */
@@ -95,13 +101,22 @@ function bubble(message, highlight) {
   if (message.possibly_answered)
     return h('div', {class: 'bubble'}, h('b', {class: 'message__subject'}, t('transcript-possibly-answered')))
   if (message.reminder) return h('div', {class: 'bubble'}, t('transcript-reminder'))
-  const {subject, text, truncated} = message
+  if (message.customer_change)
+    return h('div', {class: 'bubble'}, t('transcript-customer-change', {address: message.text}))
+  const {subject, text, truncated, mail} = message
   const isMail = Boolean(subject || message.reply_to)
   const {body, quote} = isMail ? splitQuote(text) : {body: text, quote: ''}
   const canOpen = message.has_original && (truncated || message.has_html)
   return h(
     'div',
-    {class: ['bubble', isMail && 'bubble--mail', message.note && 'bubble--note']},
+    {class: ['bubble', isMail && 'bubble--mail', message.note && 'bubble--note', mail?.side && 'bubble--side']},
+    (mail?.side || mail?.unverified) &&
+      h(
+        'div',
+        {class: 'row row--wrap'},
+        mail.side && badge(t('transcript-side'), 'violet'),
+        mail.unverified && badge(t('transcript-unverified'), 'bad'),
+      ),
     message.note && h('b', {class: 'message__subject'}, t('transcript-note')),
     message.undelivered_contact && h('b', {class: 'message__subject'}, t('transcript-returned')),
     subject && h('b', {class: 'message__subject'}, richText(subject, highlight)),
@@ -143,7 +158,7 @@ function receipt({seq, author, delivery, note}) {
 }
 
 /** @param {Message} message @param {RenderOptions} options */
-const messageParts = (message, {customer, highlight = '', onEdit}) => [
+const messageParts = (message, {customer, highlight = '', onEdit, actions}) => [
   bubble(message, highlight),
   h(
     'small',
@@ -153,6 +168,7 @@ const messageParts = (message, {customer, highlight = '', onEdit}) => [
     h('time', {datetime: message.at, title: formatDateTime(message.at)}, formatRecent(message.at)),
     receipt(message),
   ),
+  actions ? actions(message) : null,
   message.delivery === 'failed' &&
     h(
       'div',
@@ -207,15 +223,15 @@ export class Transcript {
 
   /** @param {readonly Message[]} messages @param {RenderOptions} [options] */
   render(messages, options = {}) {
-    const {customer, highlight, typing, event, notice, onEdit} = options
+    const {customer, highlight, typing, event, notice, onEdit, actions} = options
     this.#start.hidden = !notice
     setText(this.#start, notice || '')
-    const shared = [customer, highlight, Boolean(onEdit), timeZone(), dayOf(Date.now())]
+    const shared = [customer, highlight, Boolean(onEdit), Boolean(actions), timeZone(), dayOf(Date.now())]
     /** @param {Message} message */
     const create = ({author}) =>
       h('li', {class: ['message', author === 'agent' && 'message--own', author === 'system' && 'message--system']})
     reconcile(this.#list, messages, keyOf, create, (item, message) => {
-      const inputs = JSON.stringify([message.seq, message.delivery, shared])
+      const inputs = JSON.stringify([message.seq, message.delivery, message.mail, shared])
       if (this.#rendered.get(item) === inputs) return
       this.#rendered.set(item, inputs)
       item.dataset.status = statusOf(message)

@@ -4,8 +4,9 @@
  * @typedef {import('../components/transcript.js').Attachment} Attachment
  * @typedef {{
  *   mode: string, to: string, cc: string, subject: string, forwarded?: string[], hasTypedRecipients?: boolean,
+ *   parent?: string, chosen?: string,
  * }} Envelope The fields as typed. `mode` is `reply`, `reply-all`, `forward` or `note`. `forwarded` names the mails that
- *   a forward includes.
+ *   a forward includes, `parent` the mail that a reply answers, and `chosen` the mail whose button the agent used.
  * @typedef {{
  *   client_id: string, token: number, text: string, attachments: Attachment[], read: number, at: string,
  *   seq?: number, failure?: string, envelope?: Envelope,

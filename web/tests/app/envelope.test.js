@@ -4,33 +4,41 @@ import {
   defaultEnvelope,
   envelopeDefect,
   forwardableMails,
+  forwardedAuthor,
   omittedMailCount,
   parseAddresses,
   toHeaders,
 } from '../../app/screens/agent/conversation/envelope.js'
 
-const mail = {
-  author: 'customer',
-  subject: 'Refund',
-  from: 'f@x.test',
-  reply_to: 'a@x.test',
-  to: ['Support@shop.test'],
-  cc: ['b@x.test', 'A@x.test'],
-  own_address: 'support@shop.test',
+const position = {reply_to: 'a@x.test', reply_all_cc: ['b@x.test'], default_parent: true, customer_mail: true}
+const mail = {contact: 'c1', seq: 1, author: 'customer', subject: 'Refund', reply_to: 'a@x.test', mail: position}
+const answerToForward = {
+  ...mail,
+  seq: 3,
+  subject: 'Re: Fwd: Refund',
+  reply_to: 'c@y.test',
+  mail: {reply_to: 'c@y.test', reply_all_cc: ['d@y.test'], side: true},
 }
 
-test('reply to all omits the mailbox and duplicates', () => {
-  assert.deepEqual(defaultEnvelope('reply-all', [mail], ''), {
-    mode: 'reply-all',
-    to: 'a@x.test',
-    cc: 'f@x.test, b@x.test',
-    subject: 'Re: Refund',
-  })
+test('a reply answers the last exchange with the customer, or the chosen mail', () => {
+  const thread = [mail, answerToForward]
+  const main = {mode: 'reply-all', to: 'a@x.test', cc: 'b@x.test', subject: 'Re: Refund', parent: 'c1 1'}
+  assert.deepEqual(defaultEnvelope('reply-all', thread, ''), main)
+  const side = {mode: 'reply-all', to: 'c@y.test', cc: 'd@y.test', subject: 'Re: Fwd: Refund', parent: 'c1 3'}
+  assert.deepEqual(defaultEnvelope('reply-all', thread, '', 'c1 3'), side)
+  assert.equal(defaultEnvelope('reply', thread, '').cc, '')
+  const forward = defaultEnvelope('forward', thread, '', 'c1 3')
+  assert.deepEqual([forward.forwarded, envelopeDefect(forward)], [['c1 3'], 'no-recipient'])
 })
 
-test('a reply after a forward goes to the person who wrote', () => {
-  assert.equal(defaultEnvelope('reply', [mail, {author: 'agent', forward: true, to: ['c@y.test']}], '').to, 'a@x.test')
-  assert.equal(envelopeDefect(defaultEnvelope('forward', [mail], 'a@x.test')), 'no-recipient')
+test('a reply goes to the contact’s address if the node reports no positions', () => {
+  assert.equal(defaultEnvelope('reply', [{...answerToForward, mail: null}], 'a@x.test').to, 'a@x.test')
+})
+
+test('a changed customer gets the subject without the forward’s prefix', () => {
+  const notice = {contact: 'c1', seq: 2, mail: {reply_to: 'n@z.test', reply_all_cc: [], default_parent: true}}
+  const {to, subject} = defaultEnvelope('reply', [{...mail, subject: 'FW: Lamp'}, notice], '')
+  assert.deepEqual([to, subject], ['n@z.test', 'Re: Lamp'])
 })
 
 test('a forward proposes only the received mails of the customer', () => {
@@ -42,7 +50,7 @@ test('a forward proposes only the received mails of the customer', () => {
     {author: 'agent', delivery: 'sent', forward: true, to: ['c@y.test']},
     {author: 'customer', from: 'c@y.test', reply_to: 'c@y.test'},
     {author: 'customer', reply_to: 'a@x.test', own_address: 'support@shop.test', text: 'A bounce'},
-    {author: 'customer', from: 'b@x.test', reply_to: 'b@x.test', cc: ['A@x.test']},
+    {author: 'customer', reply_to: 'b@x.test', mail: {reply_to: 'b@x.test', customer_mail: true}},
   ].map((message, index) => ({...message, contact: 'c1', seq: index + 1}))
   assert.deepEqual(
     forwardableMails(thread).map(({seq}) => seq),
@@ -70,11 +78,14 @@ test('pasted lists lose only their display names', () => {
   )
 })
 
-test('the answer to a forward does not divert the reply', () => {
-  const thread = [
-    mail,
-    {author: 'agent', forward: true, to: ['c@y.test']},
-    {author: 'customer', reply_to: 'C@y.test', subject: 'Re: Fwd: Refund'},
-  ]
-  assert.deepEqual(defaultEnvelope('reply', thread, ''), defaultEnvelope('reply', [mail], ''))
+test('the author of a forwarded mail is found in its quoted headers', () => {
+  for (const line of [
+    'From: Doe, J <j@x.test>',
+    '> Від: j@x.test',
+    '*From:* J [mailto:j@x.test]',
+    'От кого: Иван <j@x.test>',
+    '> j@x.test',
+  ])
+    assert.equal(forwardedAuthor(`Please answer, boss@shop.test\n\n${line}\nTo: me@shop.test`), 'j@x.test', line)
+  assert.equal(forwardedAuthor('Write to j@x.test'), '')
 })

@@ -15,6 +15,7 @@ const mailFrom = (address, seq) => ({
   from: address,
   reply_to: address,
   subject: 'Refund',
+  mail: {reply_to: address, reply_all_cc: [], default_parent: true, customer_mail: address === 'olena@x.test'},
 })
 
 /** Opens the conversation as a page does after each reload. */
@@ -97,6 +98,19 @@ test('a mail that arrives during the writing changes neither the recipient nor t
   state.selectMode('forward')
   state.messages.push(mailFrom('olena@x.test', 3))
   assert.deepEqual(send(state, 'FYI').envelope.forwarded, ['c1 1'])
+})
+
+test('a chosen mail outlasts a note and sending, until the agent returns to the customer', () => {
+  const state = open()
+  const mail = {reply_to: 'depot@y.test', reply_all_cc: ['boss@y.test'], side: true}
+  state.messages.push({...mailFrom('depot@y.test', 2), mail})
+  state.chooseMail('reply', 'c1 2')
+  state.selectMode('note')
+  state.selectMode('reply-all')
+  const {to, cc, parent} = send(state, 'Order 7').envelope
+  assert.deepEqual([to, cc, parent, state.envelope.to], ['depot@y.test', 'boss@y.test', 'c1 2', 'depot@y.test'])
+  state.chooseMail('reply')
+  assert.deepEqual([state.envelope.to, state.envelope.parent], ['olena@x.test', 'c1 1'])
 })
 
 test('a failed message returns to its own box and recipients', () => {

@@ -4,6 +4,7 @@
 //! undo commands never contain it. A node encrypts the secret before it enters the log, and a change
 //! of the channel's servers discards it.
 
+mod aliases;
 mod apply;
 mod command;
 pub mod limits;
@@ -40,6 +41,8 @@ use crate::rejection::Rejection;
 use crate::state::centre::Centre;
 use crate::table::HashMode;
 
+pub(crate) use self::aliases::has_aliases;
+pub use self::aliases::validate_aliases;
 pub use self::command::{ChannelCommand, ChannelId, SealedSecret};
 pub use self::mail_rules::{MailRouting, validate_mail_rules};
 pub use self::validation::{dialled_digits, secret_scope, validate_channel, validate_identity_key};

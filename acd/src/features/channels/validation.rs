@@ -113,7 +113,9 @@ fn validate_mailbox(mailbox: &MailboxChannel) -> Result<(), Rejection> {
         private_addresses,
         rules,
         sent_folder,
+        aliases,
     } = mailbox;
+    super::validate_aliases(aliases)?;
     validate_mail_rules(rules)?;
     for text in [address]
         .into_iter()

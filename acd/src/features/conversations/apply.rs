@@ -90,12 +90,19 @@ impl Centre {
                 self.assign_conversations(principal, &contacts, &agent)
             }
             C::Close { contacts } => self.close_conversations(&contacts),
-            C::Block { contact } => self.block_sender(contact),
+            C::OfferImport { inbox, unread } => self.offer_import(&inbox, unread),
+            C::DecideImport { inbox, accept } => self.decide_import(&inbox, accept),
+            C::Block { contact, whole_sender } => self.block_sender(contact, whole_sender),
             C::Unblock { contact } => self.unblock_sender(&contact),
             C::NameCustomer { contact, name } => self.name_customer(
                 principal,
                 &contact,
                 &name.ok_or_else(|| missing("NameCustomer.name"))?,
+            ),
+            C::ChangeCustomer { contact, address } => self.change_customer(
+                principal,
+                &contact,
+                &address.ok_or_else(|| missing("ChangeCustomer.address"))?,
             ),
             C::LinkCustomer { contact, customer } => self.link_customer(
                 principal,

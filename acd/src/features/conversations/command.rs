@@ -190,6 +190,22 @@ pub enum ConversationCommand {
     Block {
         /// The thread's latest contact.
         contact: ContactId,
+        /// Whether to block an e-mail's `From` address for all authors.
+        whole_sender: bool,
+    },
+    /// Reports the unread mail from before a mailbox was added.
+    OfferImport {
+        /// The mailbox.
+        inbox: InboxId,
+        /// The number of mails. Zero ends the offer.
+        unread: u32,
+    },
+    /// Accepts or declines a mailbox's offer to import unread mail. Sent by administrators.
+    DecideImport {
+        /// The mailbox.
+        inbox: InboxId,
+        /// Whether to import the mail.
+        accept: bool,
     },
     /// Ends a sender's block. Sent by supervisors.
     Unblock {
@@ -209,6 +225,13 @@ pub enum ConversationCommand {
         contact: ContactId,
         /// A number, address or other id. `None` only in the audit log.
         customer: Option<Label>,
+    },
+    /// Makes another address the customer of the sending agent's e-mail.
+    ChangeCustomer {
+        /// An e-mail with an open conversation.
+        contact: ContactId,
+        /// The customer's address. `None` only in the audit log.
+        address: Option<Label>,
     },
     /// Removes a link between customer ids.
     UnlinkCustomer {
@@ -232,6 +255,7 @@ impl ConversationCommand {
             Self::Lease { inbox, .. }
             | Self::Receive { inbox, .. }
             | Self::ReportDelivery { inbox, .. }
+            | Self::OfferImport { inbox, .. }
             | Self::CustomerTyping { inbox, .. }
             | Self::RenewPresence { inbox, .. }
             | Self::Leave { inbox, .. } => Some(inbox),
@@ -241,6 +265,7 @@ impl ConversationCommand {
             | Self::AgentTyping { .. }
             | Self::MarkRead { .. }
             | Self::DeleteInbox { .. }
+            | Self::DecideImport { .. }
             | Self::Park { .. }
             | Self::Pick { .. }
             | Self::StartMail { .. }
@@ -252,6 +277,7 @@ impl ConversationCommand {
             | Self::Block { .. }
             | Self::Unblock { .. }
             | Self::NameCustomer { .. }
+            | Self::ChangeCustomer { .. }
             | Self::LinkCustomer { .. }
             | Self::UnlinkCustomer { .. } => None,
         }
@@ -313,9 +339,12 @@ stored_commands! {
         Whisper { contact, content }
         Assign { contacts, agent }
         Close { contacts }
-        Block { contact }
+        Block { contact, whole_sender }
+        OfferImport { inbox, unread }
+        DecideImport { inbox, accept }
         Unblock { contact }
         NameCustomer { contact, name }
+        ChangeCustomer { contact, address }
         LinkCustomer { contact, customer }
         UnlinkCustomer { contact }
         KeepDraftFile { contact, asset }

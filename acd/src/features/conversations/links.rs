@@ -112,7 +112,7 @@ impl Centre {
     }
 
     /// Looks up a contact that the agent `principal` has answered.
-    fn find_answered(
+    pub(super) fn find_answered(
         &mut self,
         principal: &PrincipalId,
         id: &ContactId,

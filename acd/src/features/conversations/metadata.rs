@@ -34,7 +34,8 @@ pub(super) fn of(command: &C) -> CommandMetadata<'_> {
         }
         C::Send { content, .. } if content.has_envelope() => level::SHARED_INBOX,
         C::ReportBounce { .. } => level::RELIABLE_MESSAGES,
-        C::KeepDraftFile { .. } => level::CALL_PRIVACY,
+        C::OfferImport { .. } | C::DecideImport { .. } => level::RELIABLE_INTAKE,
+        C::KeepDraftFile { .. } => level::CONTACT_FILES,
         _ => level::CONVERSATIONS,
     };
     let metadata = unaudited_metadata(since, roles);
@@ -61,7 +62,12 @@ pub(super) fn of(command: &C) -> CommandMetadata<'_> {
             supervisor_action("conversation assign").with_subject(Subject::Agent(agent))
         }
         C::Close { .. } => supervisor_action("conversation close"),
-        C::Block { contact } => {
+        C::DecideImport { inbox, accept } => {
+            let name = if *accept { "inbox import" } else { "inbox skip-import" };
+            centre_wide_metadata(name, since, &[Role::Admin])
+                .with_subject(Subject::Other(inbox.as_str()))
+        }
+        C::Block { contact, .. } => {
             supervisor_action("customer block").with_subject(Subject::Contact(contact))
         }
         C::Unblock { contact } => {
@@ -69,6 +75,12 @@ pub(super) fn of(command: &C) -> CommandMetadata<'_> {
         }
         C::NameCustomer { contact, .. } => {
             customer_action("customer name", &[Role::Agent], contact)
+        }
+        C::ChangeCustomer { contact, .. } => {
+            let change =
+                centre_wide_metadata("customer change", level::MAIL_DESCENT, &[Role::Agent]);
+            CommandMetadata { limit: ScopeHandling::Own, ..change }
+                .with_subject(Subject::Contact(contact))
         }
         C::LinkCustomer { contact, .. } => {
             customer_action("customer link", &[Role::Agent], contact)
@@ -95,7 +107,9 @@ pub(super) fn redact(command: &mut C) {
     match command {
         C::Release { origin, content, .. } => (*origin, *content) = (None, None),
         C::Whisper { content, .. } => *content = None,
-        C::NameCustomer { name: text, .. } | C::LinkCustomer { customer: text, .. } => *text = None,
+        C::NameCustomer { name: text, .. }
+        | C::ChangeCustomer { address: text, .. }
+        | C::LinkCustomer { customer: text, .. } => *text = None,
         _ => {}
     }
 }
@@ -106,7 +120,7 @@ pub(super) fn is_in_scope(centre: &Centre, scope: &Scope, command: &C) -> bool {
         C::Release { origin, .. } => {
             origin.as_ref().is_none_or(|it| scope.has_queue(&it.route.queue))
         }
-        C::Whisper { contact, .. } | C::Block { contact } | C::Unblock { contact } => {
+        C::Whisper { contact, .. } | C::Block { contact, .. } | C::Unblock { contact } => {
             covers(contact)
         }
         C::Assign { contacts, agent } => {

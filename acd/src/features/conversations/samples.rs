@@ -45,7 +45,10 @@ pub(super) fn commands() -> Vec<Command> {
         C::AddNote { contact: contact(), token, id: label(), content: content() },
         C::Assign { contacts: vec![contact()], agent: AgentId::new("anna").unwrap() },
         C::Close { contacts: vec![contact()] },
-        C::Block { contact: contact() },
+        C::Block { contact: contact(), whole_sender: false },
+        C::Block { contact: contact(), whole_sender: true },
+        C::OfferImport { inbox: inbox(), unread: 12 },
+        C::DecideImport { inbox: inbox(), accept: true },
         C::Unblock { contact: contact() },
         C::UnlinkCustomer { contact: contact() },
         C::KeepDraftFile { contact: contact(), asset: Asset { id: AssetId([7; 32]), bytes: 9 } },
@@ -54,6 +57,7 @@ pub(super) fn commands() -> Vec<Command> {
         commands.extend([
             C::Whisper { contact: contact(), content: full.then(content) },
             C::NameCustomer { contact: contact(), name: full.then(label) },
+            C::ChangeCustomer { contact: contact(), address: full.then(label) },
             C::LinkCustomer { contact: contact(), customer: full.then(label) },
             C::Release {
                 contact: contact(),

@@ -190,8 +190,12 @@ table! {
     C::Conversation(Cv::Park { .. } | Cv::Pick { .. } | Cv::StartMail { .. } | Cv::AddNote { .. }) =>
         Cv::Pick { contact: contact("c1") } => [Agent, Gateway];
     C::Conversation(Cv::Whisper { .. } | Cv::Assign { .. } | Cv::Close { .. } | Cv::Block { .. } | Cv::Unblock { .. }) =>
-        Cv::Block { contact: contact("c1") } => [Supervisor];
-    C::Conversation(Cv::NameCustomer { .. } | Cv::LinkCustomer { .. }) =>
+        Cv::Block { contact: contact("c1"), whole_sender: false } => [Supervisor];
+    C::Conversation(Cv::OfferImport { .. }) =>
+        Cv::OfferImport { inbox: conversations::inbox(), unread: 1 } => [Ingress, Gateway];
+    C::Conversation(Cv::DecideImport { .. }) =>
+        Cv::DecideImport { inbox: conversations::inbox(), accept: true } => [Admin];
+    C::Conversation(Cv::NameCustomer { .. } | Cv::ChangeCustomer { .. } | Cv::LinkCustomer { .. }) =>
         Cv::LinkCustomer { contact: contact("c1"), customer: None } => [Agent];
     C::Conversation(Cv::UnlinkCustomer { .. }) =>
         Cv::UnlinkCustomer { contact: contact("c1") } => [Agent, Supervisor, Admin];
@@ -299,6 +303,8 @@ table! {
         K::Detach { ingress: principal("has-ingress"), node: NODE } => [Node, Ingress, Gateway];
     C::Contact(K::Move { .. }) => K::Move { contact: c1(), to: billing() } => [Supervisor];
     C::Contact(K::Remove { .. }) => K::Remove { contact: c1() } => [Supervisor];
+    C::Contact(K::Dismiss { .. }) =>
+        K::Dismiss { queue: billing(), contacts: vec![c1()] } => [Supervisor];
     C::Contact(K::Overhear { .. }) =>
         K::Overhear { contact: c1(), phone: phone("7001", "kyiv"), how: MonitorMode::Listen }
         => [Supervisor];
@@ -602,6 +608,7 @@ table! {
     C::Config(G::PutWebhook { .. }) => G::PutWebhook {
         config: webhook("crm"), secret: None, expected: None,
     } => [Admin];
+    C::Config(G::ReplayWebhook { .. }) => G::ReplayWebhook { webhook: webhook("crm").id } => [Admin];
     C::Config(G::DeleteWebhook { .. }) =>
         G::DeleteWebhook { webhook: webhook("crm").id, expected: None } => [Admin];
     C::Config(G::ReportWebhook { .. }) => G::ReportWebhook {

@@ -23,6 +23,7 @@ channel-inboxes-disabled = the inbox is not configured on this gateway
 channel-invalid-response = invalid response
 channel-kind-fixed = the kind of a channel cannot change
 channel-kind-missing = a channel needs exactly one of chat, mailbox, telegram and phone
+channel-limit-aliases = aliases of a mailbox
 channel-limit-addresses = private addresses of a channel
 channel-limit-origins = web sites of a widget
 channel-limit-template = bytes of an automatic text

@@ -23,6 +23,7 @@ channel-inboxes-disabled = ящик не настроен на этом шлюз
 channel-invalid-response = некорректный ответ
 channel-kind-fixed = тип канала нельзя изменить
 channel-kind-missing = канал должен иметь ровно одну из таблиц chat, mailbox, telegram и phone
+channel-limit-aliases = псевдонимы ящика
 channel-limit-addresses = частных адресов канала
 channel-limit-origins = сайтов виджета
 channel-limit-template = байтов автоматического текста

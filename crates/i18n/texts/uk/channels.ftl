@@ -23,6 +23,7 @@ channel-inboxes-disabled = скриньку не налаштовано на ц�
 channel-invalid-response = некоректна відповідь
 channel-kind-fixed = тип каналу не можна змінити
 channel-kind-missing = канал повинен мати рівно одну з таблиць chat, mailbox, telegram і phone
+channel-limit-aliases = псевдоніми скриньки
 channel-limit-addresses = приватних адрес каналу
 channel-limit-origins = сайтів віджета
 channel-limit-template = байтів автоматичного тексту

@@ -1,6 +1,7 @@
 //! The bounded and validated headers of a received mail.
 
 use mail_parser::{AddressList, Message, TextList};
+use mail_thread::OwnMessageId;
 
 use super::mime::{normalise_headers, raw_header, split_headers};
 use crate::text::single_line;
@@ -38,7 +39,9 @@ pub(crate) struct MailHeaders {
     pub cc: Vec<String>,
     /// The envelope's recipients according to the receiving servers, such as an alias in `Bcc`.
     pub delivered_to: Vec<String>,
+    /// The name of `reply_to`, or else `from_name`.
     pub sender_name: String,
+    pub from_name: String,
     pub subject: String,
     /// Without angle brackets, like the references.
     pub message_id: String,
@@ -57,30 +60,23 @@ impl MailHeaders {
     pub fn parse(raw: &[u8]) -> Self {
         let Some(headers) = split_headers(raw, normalise_headers).0 else { return Self::default() };
         let from = first_address(headers.from()).unwrap_or_default();
-        let mut references: Vec<String> = message_ids(headers.references()).collect();
-        let parent = message_ids(headers.in_reply_to()).next();
-        references.extend(parent.filter(|parent| !references.contains(parent)));
-        if references.len() > REFERENCES_MAX {
-            references.drain(1..=references.len() - REFERENCES_MAX);
-        }
-        let name =
-            [headers.reply_to(), headers.from()].into_iter().find_map(|list| list?.first()?.name());
+        let from_name = display_name(headers.from());
+        let name = Some(display_name(headers.reply_to())).filter(|name| !name.is_empty());
         let reply_to = first_address(headers.reply_to()).unwrap_or_else(|| from.clone());
         Self {
             to: first_address(headers.to()).unwrap_or_default(),
             all_to: addresses(headers.to()),
             cc: addresses(headers.cc()),
-            delivered_to: ["X-Original-To", "Delivered-To"]
-                .map(|name| single_line(raw_header(&headers, name), ADDRESS_BYTES_MAX))
-                .into(),
-            sender_name: single_line(name.unwrap_or_default(), NAME_BYTES_MAX),
+            delivered_to: envelope_recipients(&headers),
+            sender_name: name.unwrap_or_else(|| from_name.clone()),
+            from_name,
             subject: single_line(headers.subject().unwrap_or_default(), SUBJECT_BYTES_MAX),
             message_id: headers
                 .message_id()
                 .filter(|id| is_valid_id(id))
                 .unwrap_or_default()
                 .into(),
-            references,
+            references: references(&headers),
             sent_at: headers.date().filter(|date| date.is_valid()).map(|date| date.to_timestamp()),
             origin: classify(&headers, &reply_to),
             is_from_system: is_system_address(&reply_to),
@@ -113,8 +109,58 @@ fn addresses(list: Option<AddressList<'_>>) -> Vec<String> {
     all.filter(|text| is_valid_address(text)).take(ADDRESSES_MAX).map(str::to_owned).collect()
 }
 
+/// Returns the first valid address. An unquoted comma in a name adds an entry without one.
 fn first_address(list: Option<AddressList<'_>>) -> Option<String> {
-    list?.first()?.address().filter(|text| is_valid_address(text)).map(str::to_owned)
+    addresses(list).into_iter().next()
+}
+
+/// Returns the name of the first address, including any parts before an unquoted comma.
+fn display_name(list: Option<AddressList<'_>>) -> String {
+    let mut parts = Vec::new();
+    for entry in list.into_iter().flat_map(|list| list.mailboxes()) {
+        parts.extend(entry.name().map(str::to_owned));
+        if entry.address().is_some_and(is_valid_address) {
+            break;
+        }
+    }
+    single_line(&parts.join(", "), NAME_BYTES_MAX)
+}
+
+/// Returns the recipients that the servers on the mail's way have recorded, each field's latest first.
+fn envelope_recipients(headers: &Message<'_>) -> Vec<String> {
+    let mut recipients = Vec::new();
+    for name in ["Delivered-To", "Received", "X-Original-To"] {
+        for header in headers.headers().all(name).take(ADDRESSES_MAX) {
+            let value = String::from_utf8_lossy(header.raw_value());
+            let mut words = value.split_whitespace();
+            if name == "Received" && !words.any(|word| word.eq_ignore_ascii_case("for")) {
+                continue;
+            }
+            let address = words.next().unwrap_or_default().trim_matches(['<', '>', ';']);
+            if is_valid_address(address) {
+                recipients.push(address.to_owned());
+            }
+        }
+    }
+    recipients
+}
+
+/// Returns the root and the latest ancestors, oldest first. The latest own id is always among them.
+fn references(headers: &Message<'_>) -> Vec<String> {
+    let mut ids: Vec<String> = message_ids(headers.references()).collect();
+    let parent = message_ids(headers.in_reply_to()).next();
+    ids.extend(parent.filter(|parent| !ids.contains(parent)));
+    // Our mails cite their own id, so an answer has it twice.
+    ids.dedup();
+    if ids.len() > REFERENCES_MAX {
+        let last_dropped = ids.len() - REFERENCES_MAX;
+        let own = ids.iter().rposition(|id| OwnMessageId::parse(id).is_some());
+        if let Some(own) = own.filter(|at| (1..=last_dropped).contains(at)) {
+            ids.swap(own, last_dropped + 1);
+        }
+        ids.drain(1..=last_dropped);
+    }
+    ids
 }
 
 fn message_ids(list: Option<TextList<'_>>) -> impl Iterator<Item = String> {
@@ -167,5 +213,31 @@ fn classify(headers: &Message<'_>, reply_to: &str) -> MailOrigin {
         MailOrigin::Program
     } else {
         MailOrigin::Person
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn unquoted_comma_in_a_name_keeps_the_address() {
+        for lines in ["From: form@shop.test\nReply-To:", "From:"] {
+            let raw = format!("{lines} Doe, John <john@customer.test>\n\nHi");
+            let headers = MailHeaders::parse(raw.as_bytes());
+            assert_eq!(
+                [headers.reply_to, headers.sender_name],
+                ["john@customer.test", "Doe, John"]
+            );
+        }
+    }
+
+    #[test]
+    fn long_references_keep_the_own_id() {
+        let own = format!("qc.{}.tag.1@shop.test", "0".repeat(32));
+        let others = Vec::from_iter((0..30).map(|n| format!("<{n}@c>"))).join(" ");
+        let raw = format!("References: <root@c> <{own}> {others}\n\nHi");
+        let ids = MailHeaders::parse(raw.as_bytes()).references;
+        assert_eq!([&ids[0], &ids[1], &ids[REFERENCES_MAX - 1]], ["root@c", own.as_str(), "29@c"]);
     }
 }

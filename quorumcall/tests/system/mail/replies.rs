@@ -66,10 +66,12 @@ fn reply_quotes_the_history_and_the_answer_joins_its_thread() {
             format!("In-Reply-To: <{id}>\n\nThank you!\n> Here it is."),
         );
         anna.wait_for_all(&["Thank you!"]);
-        assert_eq!(centre.transcripts().iter().map(Vec::len).collect::<Vec<_>>(), [3, 1, 1]);
+        anna.wait_for_all(&["A new matter", "Another person", "Unverified sender"]);
+        assert_eq!(centre.transcripts().iter().map(Vec::len).collect::<Vec<_>>(), [5]);
         reply(&anna, "Welcome.");
         let last = centre.servers.wait_for_mail("olena", "Welcome.");
-        assert_eq!(Vec::from_iter(last.references().expect("ids").iter()), [id, "AWOrder7@olena"]);
+        let references = [id, "AWOrder7@olena", last.message_id().expect("an id")];
+        assert_eq!(Vec::from_iter(last.references().expect("ids").iter()), references);
         assert_eq!(last.body_text(0).expect("a text").matches("Here it is.").count(), 1);
         assert_eq!(centre.servers.files("olena").len(), 2);
     });

@@ -24,14 +24,21 @@ enum ConversationAction {
     Assign { contacts: Vec<String>, agent: String },
     /// Closes up to 200 conversations.
     Close { contacts: Vec<String> },
-    /// Closes a conversation, and blocks its sender.
-    Block { contact: String },
+    /// Closes a conversation, and blocks its author's messages through its sender.
+    Block {
+        contact: String,
+        /// Blocks an e-mail's `From` address for all authors, such as all users of a web form.
+        #[serde(default)]
+        whole_sender: bool,
+    },
     /// Ends the block that was made with a contact.
     Unblock { contact: String },
     /// Adds an internal note to a live conversation.
     Whisper { contact: String, text: String },
     /// Names the customer of the calling agent's contact.
     Name { contact: String, name: String },
+    /// Makes an address the customer of the calling agent's e-mail.
+    ChangeCustomer { contact: String, address: String },
     /// Links the customer of the calling agent's contact to another number, address or id.
     Link { contact: String, customer: String },
     /// Removes the link that was made during a contact.
@@ -48,13 +55,18 @@ impl ConversationAction {
                 C::Assign { contacts: ids(contacts)?, agent: AgentId::new(agent)? }
             }
             Self::Close { contacts } => C::Close { contacts: ids(contacts)? },
-            Self::Block { contact } => C::Block { contact: id(contact)? },
+            Self::Block { contact, whole_sender } => {
+                C::Block { contact: id(contact)?, whole_sender: *whole_sender }
+            }
             Self::Unblock { contact } => C::Unblock { contact: id(contact)? },
             Self::Whisper { contact, text } => {
                 C::Whisper { contact: id(contact)?, content: Some(MessageContent::plain(text)?) }
             }
             Self::Name { contact, name } => {
                 C::NameCustomer { contact: id(contact)?, name: label(name)? }
+            }
+            Self::ChangeCustomer { contact, address } => {
+                C::ChangeCustomer { contact: id(contact)?, address: label(address)? }
             }
             Self::Link { contact, customer } => {
                 C::LinkCustomer { contact: id(contact)?, customer: label(customer)? }
@@ -72,8 +84,9 @@ pub(super) fn routes() -> Vec<Route> {
             .with_docs(
                 "actOnConversations",
                 "Assign, close or annotate conversations, or block or link a customer",
-                "`name` and `link` require the contact's agent, who can also `unlink`. The others \
-                 require the supervisor role within its scope. Recorded in the audit log.",
+                "`name`, `change-customer` and `link` require the contact's agent, who can also \
+                 `unlink`. The others require the supervisor role within its scope. Recorded in \
+                 the audit log.",
             )
             .with_body::<ConversationAction>()
             .with_statuses(&[(204, "The action is committed.")]),

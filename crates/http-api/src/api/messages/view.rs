@@ -49,8 +49,12 @@ pub(super) struct Message {
     /// The To addresses of an e-mail.
     to: Vec<String>,
     cc: Vec<String>,
-    /// The address of the mailbox that received the e-mail.
+    /// The address or alias at which the mailbox received the e-mail.
     own_address: Option<String>,
+    /// Present for an e-mail that can be answered. Always null in search results.
+    mail: Option<MailPosition>,
+    /// Whether this is the notice that an agent has made the address in `text` the customer.
+    customer_change: bool,
     /// Whether an agent's e-mail forwards the thread.
     forward: bool,
     /// Whether this is an internal note by `sender_name`. The customer never receives it.
@@ -108,6 +112,38 @@ enum DeliveryStatus {
     Failed,
 }
 
+/// An e-mail's position in its thread.
+#[derive(Serialize, JsonSchema)]
+struct MailPosition {
+    /// The recipient of a reply to the mail.
+    reply_to: String,
+    /// The further recipients of a reply to all, without the mailbox and its aliases.
+    reply_all_cc: Vec<String>,
+    /// Whether the mail is a forward, or descends from one.
+    side: bool,
+    /// Whether the mail was received from an address that had not taken part in the thread.
+    unverified: bool,
+    /// Whether the mail is from or to the customer, outside side conversations. A reply answers the
+    /// last such mail by default.
+    default_parent: bool,
+    /// Whether the mail was received, and the customer wrote or got it. A forward includes such
+    /// mails by default.
+    customer_mail: bool,
+}
+
+impl From<api::MailPosition> for MailPosition {
+    fn from(position: api::MailPosition) -> Self {
+        Self {
+            reply_to: position.reply_to,
+            reply_all_cc: position.reply_all_cc,
+            side: position.is_side,
+            unverified: position.is_unverified,
+            default_parent: position.is_default_parent,
+            customer_mail: position.is_customer_mail,
+        }
+    }
+}
+
 /// A file attached to a message.
 #[derive(Serialize, JsonSchema)]
 struct Attachment {
@@ -146,6 +182,9 @@ impl From<api::RecordedMessage> for Message {
         let reminder = author == Author::System
             && !content.is_note
             && posted.id == acd::features::conversations::REMINDER_ID;
+        let customer_change = author == Author::System
+            && !content.is_note
+            && posted.id == acd::features::conversations::CUSTOMER_CHANGE_ID;
         let has_screenshot =
             !is_from_agent && content.attachments.iter().any(|file| file.asset.is_some());
         let files = content.attachments.into_iter();
@@ -168,6 +207,8 @@ impl From<api::RecordedMessage> for Message {
             to: content.to,
             cc: content.cc,
             own_address: non_empty(content.own_address),
+            mail: recorded.mail.map(MailPosition::from),
+            customer_change,
             forward: content.is_forward,
             note: content.is_note,
             reminder,

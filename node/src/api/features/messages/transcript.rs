@@ -65,9 +65,20 @@ impl<RT: AsyncRuntime> MessagesService<RT> {
             };
             let (page, since) = match range {
                 MessageRange::Own { after_seq, limit } => {
-                    (read_messages(reader, &id, access.arrived, after_seq, limit)?, access.arrived)
+                    let mut page = read_messages(reader, &id, access.arrived, after_seq, limit)?;
+                    if page.0.iter().any(is_mail) {
+                        let mut before = read_earlier(reader, &principal, &id)?.0;
+                        let skipped = after_seq as usize;
+                        before.extend(read_messages(reader, &id, access.arrived, 0, skipped)?.0);
+                        add_mail_positions(&before, &mut page.0);
+                    }
+                    (page, access.arrived)
                 }
-                MessageRange::Earlier => (read_earlier(reader, &principal, &id)?, LogTime(0)),
+                MessageRange::Earlier => {
+                    let mut page = read_earlier(reader, &principal, &id)?;
+                    add_mail_positions(&[], &mut page.0);
+                    (page, LogTime(0))
+                }
             };
             Ok((Some((page, access.is_own)), reader.is_incomplete_since(since)))
         });
@@ -84,6 +95,20 @@ impl<RT: AsyncRuntime> MessagesService<RT> {
         }
         let freshness = Some(freshness);
         Ok(api::ListMessagesResponse { freshness, messages, more, incomplete, conversation })
+    }
+}
+
+fn is_mail(record: &api::RecordedMessage) -> bool {
+    record.message.as_ref().is_some_and(|it| it.channel() == proto::stored::v1::Channel::Email)
+}
+
+/// Sets the position of each e-mail in `page`, which follows the messages `before` in its thread.
+fn add_mail_positions(before: &[api::RecordedMessage], page: &mut [api::RecordedMessage]) {
+    let thread = mail_thread::MailThread::new(before.iter().chain(&*page).filter(|it| is_mail(it)));
+    let mut positions: BTreeMap<_, _> =
+        thread.mails().iter().map(|it| (it.record.cursor.clone(), it.position.clone())).collect();
+    for message in page {
+        message.mail = positions.remove(&message.cursor);
     }
 }
 

@@ -56,6 +56,7 @@ function controls(type, table, config, secret) {
           control('folder', {placeholder: 'INBOX'}),
         ),
         allowlist(),
+        control('aliases', {hint: t('channels-aliases-hint')}),
         control('signature', template),
         control('acknowledgement', template),
       ]

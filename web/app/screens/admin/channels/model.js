@@ -35,7 +35,7 @@ export function toEntryValue(key, text) {
   const items = text.split(/[\s,;]+/).filter(Boolean)
   if (key === 'origins') return items.map(toOrigin)
   if (!text) return undefined
-  if (key === 'private_addresses') return items
+  if (key === 'private_addresses' || key === 'aliases') return items
   if (key === 'number') return text.replace(/[\s()-]/g, '')
   if ((key !== 'imap' && key !== 'smtp') || text.includes('://')) return text
   const usesStartTls = /:(25|143|587|2525)$/.test(text)

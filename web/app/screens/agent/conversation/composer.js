@@ -13,6 +13,7 @@ import {bind} from '../shortcuts.js'
 import {CannedReplies} from './canned-replies.js'
 import {envelopeDefect} from './envelope.js'
 import {EnvelopeFields} from './envelope-fields.js'
+import {mailActions} from './mail-actions.js'
 import {hasContent, withAttachment, withFailedMessage} from './modes.js'
 
 const TEXT_BYTES_MAX = 16_384
@@ -101,6 +102,11 @@ export class Composer {
     this.field.focus()
   }
 
+  /** Builds the buttons below a mail. @param {import('../../../components/transcript.js').Message} message */
+  actionsOf(message) {
+    return mailActions(this, message)
+  }
+
   render() {
     const {field} = this
     const {text, attachments} = this.state.draft.read()
@@ -109,6 +115,7 @@ export class Composer {
     this.head.render()
     this.element.classList.toggle('composer--note', isNote)
     field.placeholder = t(isNote ? 'conversation-note-placeholder' : 'conversation-placeholder')
+    field.ariaLabel = t(isNote ? 'conversation-mode-note' : 'agent-reply')
     field.ariaInvalid = String(Boolean(this.#defect))
     const files = [
       ...attachments.map((file, index) =>

@@ -1,4 +1,4 @@
-/** The recipients and subject of an e-mail. */
+/** The recipients and subject of an e-mail. Nodes derive each mail's recipients, and report them as `mail`. */
 
 /** @typedef {import('../../../core/drafts.js').Envelope} Envelope */
 /** @typedef {import('../../../components/transcript.js').Message} Message */
@@ -24,21 +24,7 @@ export function envelopeDefect({mode, to, cc, subject, forwarded = []}) {
   return subject.trim() ? undefined : 'no-subject'
 }
 
-/**
- * Returns the addresses that joined a thread through a forward.
- * @param {readonly Message[]} messages
- */
-function consultedAddresses(messages) {
-  const [known, consulted] = [new Set(), new Set()]
-  for (const {forward, reply_to, to, cc} of messages)
-    for (const address of [reply_to ?? '', ...(to ?? []), ...(cc ?? [])].map(it => it.toLowerCase())) {
-      if (forward && !known.has(address)) consulted.add(address)
-      known.add(address)
-    }
-  return consulted
-}
-
-/** Returns the name by which a forward includes a mail. @param {Message} mail */
+/** Returns the name by which a reply or a forward refers to a mail. @param {Message} mail */
 export const mailKey = ({contact, seq}) => `${contact} ${seq}`
 
 /** Returns the received and the delivered mails: no notes, notices or undelivered replies. @param {readonly Message[]} messages */
@@ -47,20 +33,8 @@ export const forwardableMails = messages =>
     author === 'customer' ? reply_to : author === 'agent' && delivery === 'sent',
   )
 
-/**
- * Returns the received mails that the thread's first correspondent wrote or got: no side conversations or bounces.
- * @param {readonly Message[]} messages
- */
-export function customerMails(messages) {
-  const mails = forwardableMails(messages)
-  const customer = (mails[0]?.reply_to ?? mails[0]?.to?.[0])?.toLowerCase()
-  return mails.filter(
-    ({author, from, reply_to, own_address, to = [], cc = []}) =>
-      author === 'customer' &&
-      (from || !own_address) &&
-      [from, reply_to, ...to, ...cc].some(address => address && address.toLowerCase() === customer),
-  )
-}
+/** Returns the received mails that the customer wrote or got. @param {readonly Message[]} messages */
+export const customerMails = messages => messages.filter(({mail}) => mail?.customer_mail)
 
 /**
  * Counts the customer's mails that a forward leaves out.
@@ -70,29 +44,38 @@ export const omittedMailCount = (messages, forwarded) =>
   customerMails(messages).filter(mail => !forwarded.includes(mailKey(mail))).length
 
 /**
- * Proposes an envelope. A reply goes to the person who wrote last, unless they answered a forward.
+ * Proposes an envelope. Unless the agent has chosen a mail, a reply answers the last exchange with the customer.
  * @param {string} mode
  * @param {readonly Message[]} messages The thread.
- * @param {string} customer The contact's address.
+ * @param {string} customer The contact's address, for a thread without mails.
+ * @param {string} [chosen] The key of the mail to answer or forward.
  * @returns {Envelope}
  */
-export function defaultEnvelope(mode, messages, customer) {
-  const consulted = consultedAddresses(messages)
-  const received = messages.findLast(
-    ({author, reply_to}) => author === 'customer' && reply_to && !consulted.has(reply_to.toLowerCase()),
-  )
-  const sent = messages.filter(({author, forward, to}) => author === 'agent' && !forward && to?.length)
-  const parent = received ?? sent.at(-1)
+export function defaultEnvelope(mode, messages, customer, chosen) {
+  const named = messages.find(message => message.mail && mailKey(message) === chosen)
+  const parent = named ?? messages.findLast(({mail}) => mail?.default_parent)
   const prefix = mode === 'forward' ? 'Fwd:' : 'Re:'
-  const earlier = parent?.subject ?? ''
-  const subject = !parent || earlier.toLowerCase().startsWith(prefix.toLowerCase()) ? earlier : `${prefix} ${earlier}`
-  const to = mode === 'forward' ? '' : (parent?.reply_to ?? parent?.to?.[0] ?? customer)
-  const seen = new Set([to, parent?.own_address ?? ''].map(address => address.toLowerCase()))
-  const others = mode === 'reply-all' ? [parent?.from ?? to, ...(parent?.to ?? []), ...(parent?.cc ?? [])] : []
-  const cc = others.filter(address => !seen.has(address.toLowerCase()) && seen.add(address.toLowerCase()))
-  const forwarded = customerMails(messages).slice(-FORWARDED_MAX).map(mailKey)
-  return {mode, to, cc: cc.join(', '), subject, ...(mode === 'forward' && {forwarded})}
+  const first = messages.find(({subject}) => subject)?.subject
+  const earlier = parent?.subject ?? first?.replace(/^fwd?:\s*/i, '') ?? ''
+  const needsPrefix = (parent || earlier) && !earlier.toLowerCase().startsWith(prefix.toLowerCase())
+  const subject = needsPrefix ? `${prefix} ${earlier}` : earlier
+  if (mode === 'forward') {
+    const mails = named ? [named] : customerMails(messages).slice(-FORWARDED_MAX)
+    return {mode, to: '', cc: '', subject, forwarded: mails.map(mailKey)}
+  }
+  const cc = mode === 'reply-all' ? (parent?.mail?.reply_all_cc ?? []) : []
+  return {mode, to: parent?.mail?.reply_to ?? customer, cc: cc.join(', '), subject, parent: parent && mailKey(parent)}
 }
+
+/** Returns whether a mail with this envelope reaches `address`. @param {Envelope} envelope @param {string} address */
+export const isRecipient = ({to, cc}, address) =>
+  parseAddresses(`${to},${cc}`.toLowerCase()).includes(address.toLowerCase())
+
+/** Returns the sender of the first mail that `text` forwards, or ''. @param {string} text */
+export const forwardedAuthor = text =>
+  /^[> *]*(?:(?:From|Von|De|Від|От)(?: кого)?:.{0,200}?[ <:[*]|> )([^\s<>:[\]*"]{1,64}@[\p{L}\d.-]+\.\p{L}+)/imu.exec(
+    text,
+  )?.[1] ?? ''
 
 /** Converts an envelope to the fields of a message. @param {Envelope} envelope */
 export const toHeaders = ({mode, to, cc, subject, forwarded}) => ({

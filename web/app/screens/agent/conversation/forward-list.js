@@ -16,15 +16,12 @@ export function forwardList(state) {
   const selected = state.envelope?.forwarded ?? []
   const items = mails.toReversed().map(mail => {
     const key = mailKey(mail)
-    const {author, from, reply_to, sender_name, to = [], cc = [], attachments} = mail
+    const {from, reply_to, sender_name, to = [], cc = [], attachments} = mail
     const [sender, time] = [from ?? reply_to ?? sender_name ?? '', formatDateTime(mail.at)]
-    const lacksFiles = author === 'agent' && attachments.length > 0
     const checked = selected.includes(key)
     const toggle = () =>
       state.editEnvelope({forwarded: checked ? selected.filter(it => it !== key) : [...selected, key]})
-    const files = lacksFiles
-      ? t('conversation-forward-no-files')
-      : attachments.map(({name}) => isolate(name)).join(', ')
+    const files = attachments.map(({name}) => isolate(name)).join(', ')
     const headers = Object.entries({subject: mail.subject, to: to.join(', '), cc: cc.join(', ')})
     const ontoggle = (/** @type {ToggleEvent} */ {newState}) =>
       newState === 'open' ? expanded.add(mail) : expanded.delete(mail)
@@ -35,7 +32,6 @@ export function forwardList(state) {
         type: 'checkbox',
         'aria-label': t('conversation-forward-mail', {sender, time}),
         checked,
-        disabled: lacksFiles,
         onchange: toggle,
       }),
       h(

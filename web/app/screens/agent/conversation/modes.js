@@ -33,8 +33,17 @@ function show({text, attachments, envelope, hidden}, isNote) {
  */
 export function withMode(boxes, mode) {
   const shown = show(boxes, mode === 'note')
-  return modeOf(shown) === mode ? shown : {...shown, envelope: {mode}}
+  if (modeOf(shown) === mode) return shown
+  const isSameParent = ![mode, modeOf(shown)].includes('forward')
+  return {...shown, envelope: {mode, ...(isSameParent && {chosen: shown.envelope?.chosen})}}
 }
+
+/**
+ * Answers or forwards the mail `chosen`, or else writes to the customer. The text stays.
+ * @param {Boxes} boxes @param {string} mode @param {string} [chosen]
+ * @returns {Boxes}
+ */
+export const withChosenMail = (boxes, mode, chosen) => ({...show(boxes, false), envelope: {mode, chosen}})
 
 /**
  * Adds a file to the reply, even if the agent has switched to a note during its upload.
@@ -46,15 +55,16 @@ export function withAttachment(boxes, file) {
 }
 
 /**
- * Returns what remains of an envelope for the next message: its mode, and the typed recipients of a reply. Each
- * forward needs its recipients again.
+ * Returns what remains of an envelope for the next message: its mode, and a reply's chosen mail and typed recipients.
+ * Each forward needs its recipients again.
  * @param {Box['envelope']} envelope
  * @returns {Box['envelope']}
  */
 export function envelopeAfterSending(envelope) {
   if (!envelope) return undefined
-  const {mode, to, cc, hasTypedRecipients} = envelope
-  return hasTypedRecipients && mode !== 'forward' ? {mode, to, cc, hasTypedRecipients} : {mode}
+  const {mode, to, cc, chosen, hasTypedRecipients} = envelope
+  if (mode === 'forward') return {mode}
+  return hasTypedRecipients ? {mode, chosen, to, cc, hasTypedRecipients} : {mode, chosen}
 }
 
 /**

@@ -6,7 +6,7 @@ import {Draft} from '../../../core/drafts.js'
 import {delay} from '../interaction.js'
 import {addressOf, isTalking} from '../model.js'
 import {defaultEnvelope, toHeaders} from './envelope.js'
-import {modeOf, withMode} from './modes.js'
+import {modeOf, withChosenMail, withMode} from './modes.js'
 import {isTransient, Outbox} from './outbox.js'
 
 /** @typedef {import('../../../components/transcript.js').Message} Message */
@@ -60,8 +60,14 @@ export class ConversationState {
   get envelope() {
     const {mode} = this
     if (mode !== 'note' && !this.status.has_envelope) return undefined
-    const proposed = defaultEnvelope(mode, this.transcript, addressOf(this.interaction.contact))
-    return {...proposed, ...this.draft.read().envelope}
+    const {envelope} = this.draft.read()
+    const proposed = defaultEnvelope(mode, this.transcript, addressOf(this.interaction.contact), envelope?.chosen)
+    return {...proposed, ...envelope}
+  }
+
+  /** The address to which a reply goes by default. */
+  get customerAddress() {
+    return defaultEnvelope('reply', this.transcript, addressOf(this.interaction.contact)).to
   }
 
   get mode() {
@@ -76,6 +82,11 @@ export class ConversationState {
   /** Shows the reply box in `mode`, at the agent's request. @param {string} mode */
   selectMode(mode) {
     this.edit(withMode(this.draft.read(), mode))
+  }
+
+  /** Answers or forwards one mail, or else writes to the customer. @param {string} mode @param {string} [key] */
+  chooseMail(mode, key) {
+    this.edit(withChosenMail(this.draft.read(), mode, key))
   }
 
   /** Changes the draft. @param {Partial<import('../../../core/drafts.js').DraftContent>} changes */
@@ -97,7 +108,7 @@ export class ConversationState {
   #post(body, envelope) {
     if (!envelope) return post(`${this.path}/messages`, body)
     if (envelope.mode === 'note') return post(`${this.path}/note`, body)
-    return post(`${this.path}/mail`, {...body, envelope: toHeaders(envelope)})
+    return post(`${this.path}/mail`, {...body, envelope: toHeaders(envelope), parent: envelope.parent})
   }
 
   /** The sequence number of the last message that has loaded. */
