@@ -219,6 +219,7 @@ pub mod limits {
 pub mod record {
     pub use crate::features::quality::records::*;
     pub use crate::features::record_kind::*;
+    pub use crate::output::contact_file::ContactFile;
     pub use crate::output::message_record::*;
     pub use crate::output::record::*;
     pub use crate::state::records::of_entry;

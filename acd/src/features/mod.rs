@@ -127,7 +127,7 @@ registry::features! {
         items: [SignInSession = 24, Password = 25, Invitation = 26, Voucher = 28, SsoBinding = 115],
     }
     webhooks::Webhooks {
-        shares: Config(ConfigCommand::{PutWebhook, DeleteWebhook, ReportWebhook}),
+        shares: Config(ConfigCommand::{PutWebhook, DeleteWebhook, ReportWebhook, ReplayWebhook}),
         items: [Webhook = 27],
     }
     announcements::Announcements {
@@ -200,6 +200,8 @@ registry::features! {
         records: [
             /// A message of a written conversation, or its delivery result.
             Message(MessageRecord) = "Record.message",
+            /// A voicemail, a screenshot or a file that an agent sent.
+            File(ContactFile) = "Record.file",
         ],
         rejections: conversation_rejections,
     }

@@ -2,6 +2,7 @@
 //! the state.
 
 pub mod audit_log;
+pub(crate) mod contact_file;
 pub mod event;
 pub mod event_history;
 pub(crate) mod message_record;

@@ -15,6 +15,7 @@ pub fn of_entry(centre: &Centre, events: &[Event]) -> Vec<Record> {
     // Messages come first, so that they precede the record of a contact that closes in this entry.
     let messages = centre.message_records().iter().cloned();
     let mut records: Vec<_> = messages.map(|message| Record::Message(Box::new(message))).collect();
+    records.extend(centre.file_records().into_iter().map(|file| Record::File(Box::new(file))));
     for (at, event) in events.iter().enumerate() {
         // Updates made before the contact closed are already in its record.
         let is_late = |contact: &ContactId| !was_live(contact, &events[at..], centre);

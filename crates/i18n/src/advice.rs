@@ -82,6 +82,7 @@ const ALARM_EXPLANATIONS: &[(&[&str], AlarmExplanation)] = &[
     (&["no-quorum"], || tr!("advice-no-quorum")),
     (&["site-lost"], || tr!("advice-site-lost")),
     (&["island"], || tr!("advice-island")),
+    (&["callers-interrupted"], || tr!("advice-callers-interrupted")),
     (&["site-silent"], || tr!("advice-site-unreachable")),
     (&["site-link-down"], || tr!("advice-link-down")),
     (&["site-link-unstable"], || tr!("advice-link-unstable")),
@@ -99,6 +100,7 @@ const ALARM_EXPLANATIONS: &[(&[&str], AlarmExplanation)] = &[
     (&["profile-too-fast"], || tr!("advice-node-high-latency")),
     (&["clock-off"], || tr!("advice-clock-skew")),
     (&["disk-full"], || tr!("advice-disk-full")),
+    (&["files-filling"], || tr!("advice-files-filling")),
     (&["recordings-filling"], || tr!("advice-recordings-filling")),
     (&["recordings-damaged"], || tr!("advice-recordings-damaged")),
     (&["disk-went-back"], || tr!("advice-disk-rollback")),
@@ -116,6 +118,9 @@ const ALARM_EXPLANATIONS: &[(&[&str], AlarmExplanation)] = &[
     (&["trunk-failing"], || tr!("advice-trunk-failing")),
     (&["inbox-receive-failing"], || tr!("advice-inbox-receive-failing")),
     (&["inbox-send-failing"], || tr!("advice-inbox-send-failing")),
+    (&["inbox-routing-failing"], || tr!("advice-inbox-routing-failing")),
+    (&["inbox-import-offered"], || tr!("advice-inbox-import-offered")),
+    (&["webhook-rejected"], || tr!("advice-webhook-rejected")),
     (&["sent-folder-failing"], || tr!("advice-sent-folder-failing")),
     (&["pbx-feature-failing"], || tr!("advice-pbx-feature-failing")),
     (&["conversations-overdue"], || tr!("advice-conversations-overdue")),
@@ -142,7 +147,7 @@ fn suggested_commands(kind: &str) -> (&'static str, Option<&'static str>) {
     match kind {
         "no-quorum" | "site-link-down" | "site-link-unstable" => ("cluster status", None),
         "site-lost" | "island" => ("site show SITE", None),
-        "site-silent" => ("site failover SITE --unplanned", None),
+        "site-silent" | "callers-interrupted" => ("site failover SITE --unplanned", None),
         "site-returning-by-hand" | "drain-expired" => ("site return SITE", None),
         "recordings-damaged" => ("recording check", None),
         "recordings-filling" => ("queue list", None),
@@ -158,6 +163,7 @@ fn suggested_commands(kind: &str) -> (&'static str, Option<&'static str>) {
         | "trunk-failing"
         | "inbox-receive-failing"
         | "inbox-send-failing"
+        | "inbox-routing-failing"
         | "sent-folder-failing"
         | "pbx-feature-failing"
         | "crm-failing"
@@ -178,6 +184,8 @@ fn suggested_commands(kind: &str) -> (&'static str, Option<&'static str>) {
         | "ca-certificate-expires"
         | "credentials-expire" => ("identity list", None),
         "webhook-missed" => ("webhook list", None),
+        "webhook-rejected" => ("webhook replay WEBHOOK", None),
+        "inbox-import-offered" => ("inbox list", None),
         "queue-waiting" => (END_BREAKS_COMMAND, Some("contact list --queue QUEUE")),
         "queue-unserved" | "queue-behind" => {
             (END_BREAKS_COMMAND, Some("agent move --to QUEUE --for 1h _"))

@@ -10,16 +10,19 @@
 //! | `inboxes` | a gateway's inboxes, and access to their originals |
 //! | `runner` | one inbox's lease and read loop |
 //! | `sink`, `limits` | the commit of incoming messages, shortened to the cluster's limits |
+//! | `rerouting` | the alarm for rules whose routing the cluster rejects |
 //! | `outbox` | the delivery of replies |
 //! | `undelivered` | the return of failed replies below feature level 6 |
 //! | `health`, `metrics` | service health and Prometheus metrics |
 //! | `telegram` | the Telegram Bot API as a source |
 
+mod forwarded_files;
 mod health;
 mod inboxes;
 mod limits;
 mod metrics;
 mod outbox;
+mod rerouting;
 mod runner;
 mod sink;
 mod source;

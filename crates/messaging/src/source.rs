@@ -104,6 +104,8 @@ pub struct OutgoingReply {
     pub content: stored::MessageContent,
     /// The contents of `content.attachments`, in the same order.
     pub files: Vec<Vec<u8>>,
+    /// For a forward, the stored files of the agents' mails that it names.
+    pub forwarded_files: Vec<(stored::Asset, Vec<u8>)>,
     /// The thread's recent messages before the reply, oldest first, with their delivery status and
     /// without internal notes. At least one is the customer's, unless the reply names its recipients.
     pub history: Vec<api::RecordedMessage>,

@@ -110,6 +110,20 @@ impl AssetStore {
         wanted.iter().filter(|asset| !is_stored(asset)).copied().collect()
     }
 
+    /// Returns whether the store has the asset `id`, without verifying it.
+    pub fn contains(&self, id: AssetId) -> bool {
+        self.catalogue().contains_key(&id)
+    }
+
+    /// Returns the size of the store's file system, in bytes.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the file system cannot be queried.
+    pub fn volume_bytes(&self) -> Result<u64, StorageError> {
+        self.disk.space().map(|space| space.size).map_err(StorageError::io("measure", ASSET_DIR))
+    }
+
     /// Returns the number of stored assets and their total size in bytes.
     pub fn usage(&self) -> (usize, u64) {
         let catalogue = self.catalogue();

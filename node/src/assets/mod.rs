@@ -1,4 +1,5 @@
-//! Replication of assets: large immutable files that the state names, such as the audio of prompts.
+//! Replication of assets: large immutable files, such as the audio of prompts. The state names them,
+//! and so do the records of contacts' files.
 //!
 //! ```text
 //! upload ─▶ local store ─▶ `StoreAsset` at every member, which fetches the content
@@ -10,6 +11,7 @@
 //!
 //! The content never passes through the Raft log. An island reads its host's store.
 
+mod contact_files;
 mod transfer;
 mod upkeep;
 
@@ -33,6 +35,7 @@ use crate::errors;
 use crate::peers::{MemberDirectory, OwnVitals, Peers};
 use crate::raft::{Member, NodeId};
 
+pub(crate) use self::contact_files::{FileStatus, UploadKind};
 pub(crate) use self::transfer::{receive, send};
 
 /// Timeout for storing an asset on a majority of sites: 10 MB at 1 Mbit/s, with a margin.

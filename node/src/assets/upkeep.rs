@@ -50,12 +50,13 @@ impl<RT: AsyncRuntime> Assets<RT> {
                 }
             }
         };
-        // A slow backfill must not delay an erasure.
-        futures::future::join(collection, self.run_backfill(&state)).await;
+        // A slow backfill must not delay an erasure, nor a history of files the state's assets.
+        let (backfill, file_backfill) = (self.run_backfill(&state), self.run_file_backfill(&state));
+        futures::future::join3(collection, backfill, file_backfill).await;
     }
 
     async fn collect_garbage(&self, state: &ReplicaState, erasure: &mut SeenErasure) {
-        let (referenced, discarded, now) = {
+        let (mut referenced, mut discarded, now) = {
             let view = state.view();
             let centre = view.centre();
             let index = centre.erasures().latest_index();
@@ -71,9 +72,14 @@ impl<RT: AsyncRuntime> Assets<RT> {
                 .chain(centre.discarded_screenshots());
             (centre.assets(), discarded.map(|it| it.id).collect::<BTreeSet<_>>(), centre.now())
         };
-        let erased_at = erasure.seen_at;
+        // Without the records' references, any asset may be in use. The backfill logs the cause.
+        let Ok(files) = self.contact_files(state).await else { return };
+        let (records, erased_at) = (self.vitals.records.clone(), erasure.seen_at);
+        referenced.extend(files);
+        discarded.extend(records.released_files());
         let collect = move |store: &AssetStore| {
             let expired = store.collect(&referenced, &discarded, now)?;
+            records.prune_released_files(|id| store.contains(id))?;
             let erased = erased_at.map(|at| store.collect_after_erasure(at, now, is_configuration));
             Ok(expired + erased.transpose()?.unwrap_or(0))
         };

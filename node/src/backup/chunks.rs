@@ -1,6 +1,6 @@
 //! Produces a backup as a stream of chunks.
 
-use std::collections::VecDeque;
+use std::collections::{BTreeSet, VecDeque};
 use std::io;
 use std::sync::Arc;
 
@@ -35,7 +35,7 @@ pub(crate) struct BackupInputs {
     pub incomplete_until_ms: Option<u64>,
     /// Whether `segments` may contain customers who were erased before the backup.
     pub awaits_erasure: bool,
-    /// The assets that the snapshot names. All must be in `asset_store` or in `stored`.
+    /// The assets that the snapshot and the records name. All must be in `asset_store` or in `stored`.
     pub assets: Vec<Asset>,
     pub asset_store: Arc<AssetStore>,
     pub sealed_ca: Option<SealedAuthority>,
@@ -54,6 +54,8 @@ pub(crate) struct BackupChunks {
     segment: Option<(String, Box<dyn DiskFile>, u64)>,
     assets: VecDeque<Asset>,
     asset_store: Arc<AssetStore>,
+    /// The assets that records kept when the backup started.
+    contact_files: BTreeSet<Asset>,
     /// The unsent part of the current asset.
     asset_data: Bytes,
     sealed_ca: Option<SealedAuthority>,
@@ -108,6 +110,7 @@ impl BackupChunks {
             writer,
             ready: VecDeque::from([start, head]),
             payload: Some(snapshot.payload()),
+            contact_files: records.file_assets().unwrap_or_default(),
             disk,
             records,
             segments: segments.into(),
@@ -153,8 +156,10 @@ impl BackupChunks {
             let data = self.asset_data.split_to(self.asset_data.len().min(PIECE_BYTES));
             return Ok(Some(self.content(data, Item::AssetData)));
         }
-        if let Some(asset) = self.assets.pop_front() {
-            return self.start_asset(asset).map(Some);
+        while let Some(asset) = self.assets.pop_front() {
+            if !self.is_deleted_file(asset) {
+                return self.start_asset(asset).map(Some);
+            }
         }
         if let Some(sealed_ca) = self.sealed_ca.take() {
             return Ok(Some(self.item(Item::Authority(sealed_ca), None)));
@@ -182,6 +187,13 @@ impl BackupChunks {
             self.segment = Some((path, file, 0));
         }
         Ok(self.item(Item::Segment(segment), name.transpose()?))
+    }
+
+    /// Returns whether `asset` is a contact's file that has expired or was erased during the backup.
+    fn is_deleted_file(&self, asset: Asset) -> bool {
+        !self.asset_store.contains(asset.id)
+            && self.contact_files.contains(&asset)
+            && self.records.file_assets().is_some_and(|kept| !kept.contains(&asset))
     }
 
     fn start_asset(&mut self, asset: Asset) -> Result<Chunk, StorageError> {

@@ -163,7 +163,7 @@ pub async fn restore(
     }
     let disk = RealDisk::new(dir);
     write_records(&source, &disk, last_applied.index)?;
-    if !centre.assets().is_empty() {
+    if centre.version() >= acd::level::CONTACT_FILES || !centre.assets().is_empty() {
         write_assets(&source, &disk)?;
     }
     let reason = match request.reason {

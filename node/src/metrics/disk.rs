@@ -116,7 +116,7 @@ pub(super) fn write(
     let (count, bytes) = assets.usage();
     page.write_gauge(
         "quorumcall_assets",
-        "Number of assets (prompts and voicemails) on this node, including unreferenced ones.",
+        "Number of assets (prompts, lists and contacts' files) on this node, including unreferenced ones.",
         Some(count as u64),
     )?;
     page.write_gauge(
@@ -129,6 +129,11 @@ pub(super) fn write(
         "quorumcall_assets_missing",
         "Number of assets that the state names but this node lacks; they are fetched from peers.",
         Some(assets.missing(&referenced).len() as u64),
+    )?;
+    page.write_gauge(
+        "quorumcall_contact_files_missing",
+        "Number of contacts' files that this node lacks; they are fetched from peers.",
+        node.own_vitals().files.missing().map(|count| count as u64),
     )?;
     page.write_gauge(
         "quorumcall_backup_last_timestamp_seconds",

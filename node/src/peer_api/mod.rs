@@ -507,6 +507,7 @@ impl<RT: AsyncRuntime> Peer for PeerService<RT> {
             rollback,
             has_damaged_recordings,
             has_filling_recordings_volume,
+            has_filling_file_budget,
             recording_parts,
             lacks_recordings,
         } = self.vitals.read::<RT>();
@@ -542,6 +543,7 @@ impl<RT: AsyncRuntime> Peer for PeerService<RT> {
             lacks_recordings,
             has_damaged_recordings,
             has_filling_recordings_volume,
+            has_filling_file_budget,
             records_missing_from_ms: records_missing.map(|missing| missing.from.0),
             records_missing_to_ms: records_missing.map(|missing| missing.to.0),
             records_lacking: convert::ranges_to_wire(&self.records.unavailable()),

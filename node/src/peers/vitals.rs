@@ -12,6 +12,7 @@ use storage::records::{Period, RecordStore};
 use super::disk_space::DiskSpaceCache;
 use super::rollback::{RollbackState, RollbackTracker};
 use super::service_reports::ServiceReports;
+use crate::assets::FileStatus;
 use crate::environment::{Disk, DiskSpace};
 use crate::holder_status::HolderStatus;
 use crate::identity::{Credentials, HttpsReports};
@@ -30,6 +31,8 @@ pub struct Vitals {
     pub has_damaged_recordings: bool,
     /// Whether the recordings volume is full, or forecast to be full within days.
     pub has_filling_recordings_volume: bool,
+    /// Whether the contacts' files take most of their disk budget.
+    pub has_filling_file_budget: bool,
     /// The number of recording parts, if the node is a holder and has counted them.
     pub recording_parts: Option<u64>,
     /// Whether the node has yet to copy recording parts from another holder.
@@ -56,6 +59,7 @@ impl Vitals {
             rollback: answer.went_back.then_some(lacks),
             has_damaged_recordings: answer.has_damaged_recordings,
             has_filling_recordings_volume: answer.has_filling_recordings_volume,
+            has_filling_file_budget: answer.has_filling_file_budget,
             recording_parts: answer.recording_parts,
             lacks_recordings: answer.lacks_recordings,
         }
@@ -75,6 +79,7 @@ pub struct OwnVitals {
     pub service_reports: ServiceReports,
     pub records: Arc<RecordStore>,
     pub assets: Arc<AssetStore>,
+    pub(crate) files: Arc<FileStatus>,
     /// Present if this node holds call recordings.
     pub holder: Option<Arc<HolderStatus>>,
     rollback: RollbackTracker,
@@ -99,14 +104,15 @@ impl OwnVitals {
             service_reports: ServiceReports::default(),
             records,
             assets,
+            files: Arc::default(),
             holder,
             rollback,
         }
     }
 
-    /// Returns whether this node has yet to fetch an asset that `centre` names.
+    /// Returns whether this node has yet to fetch an asset that `centre` or a record names.
     pub fn lacks_assets(&self, centre: &Centre) -> bool {
-        !self.assets.missing(&centre.assets()).is_empty()
+        self.files.missing() != Some(0) || !self.assets.missing(&centre.assets()).is_empty()
     }
 
     /// Returns the vitals without blocking. The disk space may be a few seconds old.
@@ -120,6 +126,7 @@ impl OwnVitals {
             rollback: self.rollback.state(),
             has_damaged_recordings: self.holder.as_ref().is_some_and(|holder| holder.is_damaged()),
             has_filling_recordings_volume: self.holder.as_ref().is_some_and(|it| it.is_filling()),
+            has_filling_file_budget: self.files.is_filling(),
             recording_parts: self.holder.as_ref().and_then(|holder| holder.counted_parts()),
             lacks_recordings: self.holder.as_ref().is_some_and(|holder| holder.lacks_parts()),
         }

@@ -61,7 +61,7 @@ async function saveAttachment(message, index, control) {
   control.ariaBusy = null
 }
 
-/** Builds a message's attachments. Those of a reply cannot be downloaded. @param {Message} message */
+/** Builds a message's attachments. Those of a reply can be downloaded once it is stored. @param {Message} message */
 export const attachmentsOf = message =>
   message.attachments.map(({name, size}, index) => {
     const content = [
@@ -73,7 +73,8 @@ export const attachmentsOf = message =>
         size > 0 && h('small', null, formatSize(size)),
       ),
     ]
-    if (!message.has_original) return h('div', {class: 'attachment'}, content)
+    const isStored = message.has_original || (message.author === 'agent' && message.seq > 0)
+    if (!isStored) return h('div', {class: 'attachment'}, content)
     const onclick = (/** @type {Event} */ {currentTarget}) =>
       saveAttachment(message, index, /** @type {HTMLElement} */ (currentTarget))
     return h(

@@ -110,6 +110,12 @@ impl Centre {
         }
         self.activate_feature_level(to);
         self.events.push(Event::VersionRaised { to });
+        if to == level::CONTACT_FILES {
+            self.migrate_contact_files();
+        }
+        if to == level::DEFAULT_RESCUE {
+            self.apply_continuity_defaults();
+        }
         if to == level::PHONE_ACCESS {
             self.log_out_revoked_agents();
         }

@@ -1,4 +1,7 @@
 //! Chat visitors' images. A chat has no source from which to fetch a file, so each is an asset.
+//!
+//! From [`level::CONTACT_FILES`], records keep the images, and the state lists only those of live
+//! chats, to count them. Below that level, the state keeps the latest images for a limited time.
 
 use alloc::{format, string::String, vec::Vec};
 
@@ -8,9 +11,10 @@ use crate::asset::Asset;
 use crate::channel::Channel;
 use crate::codec::stored::{malformed, stored_messages};
 use crate::config::limit;
-use crate::ids::{InboxId, ThreadKey};
+use crate::ids::{ContactId, InboxId, ThreadKey};
 use crate::level;
 use crate::output::record::{erasure_identifiers, raw_identifiers};
+use crate::record::ContactFile;
 use crate::rejection::Rejection;
 use crate::state::centre::Centre;
 use crate::text::{Attributes, Label};
@@ -31,6 +35,12 @@ pub(super) struct Screenshot {
 
 stored_messages! { Screenshot { id, asset, about, is_discarded; expires as expires_ms } }
 stored_entity!(Screenshot by id);
+
+impl Screenshot {
+    fn contact(&self) -> &str {
+        self.id.as_str().rsplit_once(' ').map_or("", |(contact, _)| contact)
+    }
+}
 
 impl CustomerEntry for Screenshot {
     fn ids(&self) -> Vec<String> {
@@ -60,7 +70,30 @@ impl Conversations {
 }
 
 impl Centre {
-    /// Returns the image of message `seq` of `contact`, unless it has been discarded.
+    /// Removes a closed chat's images from the state, if records keep them.
+    pub(super) fn release_screenshots(&mut self, contact: &ContactId) {
+        if self.supports_level(level::CONTACT_FILES) {
+            let screenshots = &mut self.features.conversations.screenshots;
+            if screenshots.len() > 0 {
+                screenshots.remove_where(|it| it.contact() == contact.as_str());
+            }
+        }
+    }
+
+    /// Records all images, and removes those of closed chats from the state.
+    pub(super) fn migrate_screenshots(&mut self) {
+        let Conversations { screenshots, files, live, .. } = &mut self.features.conversations;
+        // The table's order differs between replicas.
+        let mut sorted: Vec<_> = screenshots.iter().collect();
+        sorted.sort_by(|a, b| a.id.as_str().cmp(b.id.as_str()));
+        files.extend(sorted.into_iter().filter_map(|it| {
+            let (contact, about) = (ContactId::new(it.contact()).ok()?, it.about.clone());
+            Some(ContactFile { contact, asset: it.asset, about, is_voicemail: false })
+        }));
+        screenshots.remove_where(|it| live.by_key(it.contact()).is_none());
+    }
+
+    /// Returns the image of message `seq` of `contact`, if the state lists it.
     pub fn screenshot(&self, contact: &str, seq: u32) -> Option<Asset> {
         Some(self.features.conversations.screenshots.get(&format!("{contact} {seq}"))?.asset)
     }

@@ -13,13 +13,14 @@ use crate::contact::Stage;
 use crate::event::OfferEnd;
 use crate::features::prompts::wav;
 use crate::ids::{ContactId, PrincipalId, QueueId};
+use crate::level;
 use crate::record::Outcome as Ending;
 use crate::rejection::Rejection;
 use crate::state::centre::Centre;
 
 /// The ingress of all voicemail contacts. It is not the connector, which would treat their offers
 /// as calls to place, and whose island would claim them.
-const INGRESS: &str = "quorumcall.voicemail";
+pub(super) const INGRESS: &str = "quorumcall.voicemail";
 
 impl Centre {
     /// Checks that `queue` can take a new voicemail with `audio`. Nodes call this before they
@@ -74,6 +75,9 @@ impl Centre {
         };
         self.check_demand_limit(&new)?;
         let (slot, reply) = self.create_contact(new);
+        if self.supports_level(level::CONTACT_FILES) {
+            self.record_voicemail(&contact, audio);
+        }
         self.features.voicemail.live.insert(contact, audio);
         self.contacts.get_mut(slot).wait_deadline = self.wait_deadline(queue, Channel::Callback);
         self.start_waiting(slot);

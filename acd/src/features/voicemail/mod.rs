@@ -2,7 +2,8 @@
 //!
 //! The core routes a voicemail like any other message, with one difference: its caller has gone and
 //! cannot be turned away. Like a callback, a voicemail therefore outlasts closures and `wait_max`.
-//! Its audio is an [asset](crate::asset), which is discarded when the contact closes.
+//! Its audio is an [asset](crate::asset), which the state names while the contact is live. From
+//! [`level::CONTACT_FILES`], a [record](crate::record::ContactFile) keeps the audio afterwards.
 
 mod apply;
 mod command;
@@ -11,6 +12,7 @@ pub mod limits;
 use alloc::collections::{BTreeMap, BTreeSet, VecDeque};
 use alloc::format;
 use alloc::string::String;
+use alloc::vec::Vec;
 
 use proto::stored::v1;
 use proto::stored::v1::snapshot_item::Item;
@@ -21,6 +23,7 @@ use crate::collections::digest::Digest;
 use crate::command::metadata::unaudited_metadata;
 use crate::command::{Command, CommandMetadata};
 use crate::config::limit;
+use crate::contact::Contact;
 use crate::event::ObjectKind;
 use crate::features::dispatch::misrouted;
 use crate::features::{Feature, ItemKey, ItemKind, Merged, Sender};
@@ -30,14 +33,19 @@ use crate::level;
 use crate::rejection::Rejection;
 use crate::roles::{Role, Roles};
 use crate::state::centre::Centre;
-use crate::table::HashMode;
+use crate::table::{HashMode, Slot};
 
 pub use self::command::VoicemailCommand;
 
 /// The contact attribute that holds a voicemail's duration in seconds.
 pub const DURATION_ATTRIBUTE: &str = "voicemail";
 
-/// The audio of live and of recently closed voicemails.
+/// Returns whether a closed contact was a voicemail.
+pub fn is_voicemail(record: &crate::record::ContactRecord) -> bool {
+    record.ingress.as_str() == apply::INGRESS
+}
+
+/// The audio of live voicemails, and of recently discarded ones.
 #[derive(Clone, Default)]
 pub(crate) struct Voicemails {
     live: BTreeMap<ContactId, Asset>,
@@ -49,6 +57,18 @@ impl Centre {
     /// Returns the audio of the live contact `id`, if the contact is a voicemail.
     pub fn voicemail(&self, id: &ContactId) -> Option<Asset> {
         self.features.voicemail.live.get(id).copied()
+    }
+
+    /// Returns the live voicemails, sorted by contact.
+    pub(crate) fn live_voicemails(&self) -> Vec<(ContactId, Asset)> {
+        self.features.voicemail.live.iter().map(|(id, audio)| (id.clone(), *audio)).collect()
+    }
+
+    /// Returns whether the contact is a voicemail that the handling timeout requeues, because its
+    /// agent may never have played it.
+    pub(crate) fn is_unfinished_voicemail(&self, slot: Slot<Contact>) -> bool {
+        self.supports_level(level::CONTACT_FILES)
+            && self.voicemail(&self.contacts.get(slot).id).is_some()
     }
 
     /// Returns the number of live voicemails.
@@ -81,7 +101,7 @@ impl Feature for Voicemails {
     }
 
     #[cfg(test)]
-    fn samples() -> alloc::vec::Vec<Command> {
+    fn samples() -> Vec<Command> {
         let deliver = VoicemailCommand::Deliver {
             contact: ContactId::new("pbx1-1.vm2").unwrap(),
             queue: crate::ids::QueueId::new("support").unwrap(),
@@ -183,6 +203,10 @@ impl Feature for Voicemails {
     }
 
     fn on_contact_closed(centre: &mut Centre, contact: &ContactId) {
-        centre.discard_voicemail(contact);
+        if centre.supports_level(level::CONTACT_FILES) {
+            centre.features.voicemail.live.remove(contact);
+        } else {
+            centre.discard_voicemail(contact);
+        }
     }
 }

@@ -6,7 +6,7 @@ use acd::features::voicemail::VoicemailCommand;
 use acd::features::voicemail::limits::TOTAL_MINUTES_MAX;
 use acd::ids::NodeId;
 use acd::level;
-use acd::record::Outcome;
+use acd::record::{Outcome, Record};
 use acd::roles::Role;
 use acd::text::Attributes;
 use acd::time::Millis;
@@ -38,8 +38,52 @@ fn scene() -> Scene {
     scene_at(level::VOICEMAIL)
 }
 
+/// Returns the contacts and the assets of the recorded voicemails.
+fn recorded(s: &Scene) -> Vec<(&str, acd::asset::Asset)> {
+    let files = s.records.iter().filter_map(|record| match record {
+        Record::File(file) if file.is_voicemail => Some((file.contact.as_str(), file.asset)),
+        _ => None,
+    });
+    files.collect()
+}
+
 #[test]
-fn audio_lasts_until_the_contact_closes() {
+fn record_keeps_the_audio_after_wrap_up_times_out() {
+    let mut s = scene_at(level::CONTACT_FILES);
+    s.apply_ok("pbx", deliver("v1", 12));
+    s.apply_ok("pbx", deliver("v1", 12));
+    s.add_ready_agent("anna", "lviv", &[("inbox", 1)]);
+    s.accept("v1");
+    s.end("v1");
+    s.advance(seconds(3_600));
+    assert_eq!(s.record("v1").outcome, Outcome::Handled);
+    assert_eq!(recorded(&s), [("v1", asset(12))]);
+    assert_eq!((s.centre.assets().len(), s.centre.discarded_voicemails().count()), (0, 0));
+}
+
+#[test]
+fn finalisation_records_the_live_voicemails() {
+    let mut s = scene_at(level::CONTACT_FILES - 1);
+    s.apply_ok("pbx", deliver("v1", 12));
+    assert_eq!(recorded(&s), []);
+    s.apply_ok("olena", ClusterCommand::RaiseVersion { to: level::CONTACT_FILES });
+    s.advance(seconds(1));
+    assert_eq!(recorded(&s), [("v1", asset(12))]);
+}
+
+#[test]
+fn handling_timeout_requeues_a_voicemail() {
+    let mut s = scene_at(level::CONTACT_FILES);
+    s.apply_ok("pbx", deliver("v1", 12));
+    s.add_ready_agent("anna", "lviv", &[("inbox", 1)]);
+    s.accept("v1");
+    s.not_ready("anna", "lunch");
+    s.advance(Millis::days(2));
+    assert_eq!(s.state("v1"), "queued");
+}
+
+#[test]
+fn audio_lasts_until_the_contact_closes_below_level_7() {
     let mut s = scene();
     let reply = s.apply_ok("pbx", deliver("v1", 12));
     assert_eq!(s.contact("v1").attributes.value("voicemail").as_deref(), Some("12"));

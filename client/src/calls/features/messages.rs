@@ -100,7 +100,7 @@ unary_calls!(MessagesClient since 6;
     read_fresh list_earlier(api::ListEarlierMessagesRequest, 0) -> api::ListMessagesResponse;
     read_fresh list_conversations(api::ListConversationsRequest, 0) -> api::ListConversationsResponse;
     read upload_screenshot(api::UploadScreenshotRequest, SCREENSHOT_BYTES_MAX) -> stored::Asset;
-    read get_screenshot(api::GetScreenshotRequest, SCREENSHOT_BYTES_MAX) -> api::AttachmentContent;
+    read get_screenshot(api::GetScreenshotRequest, ATTACHMENT_BYTES_MAX) -> api::AttachmentContent;
 );
 
 impl Fresh for api::ListConversationsResponse {

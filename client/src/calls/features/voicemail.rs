@@ -25,7 +25,7 @@ impl Client {
         self.for_transfer(2 * voicemail.wav.len() as u64).command(deliver).await
     }
 
-    /// Returns the WAV file of the live voicemail `contact`, on behalf of `owner` if given.
+    /// Returns the WAV file of the voicemail `contact`, on behalf of `owner` if given.
     pub async fn voicemail_audio(
         &self,
         owner: Option<&Bearer>,

@@ -15,8 +15,8 @@ pub(super) fn routes() -> Vec<Route> {
             .calls("Voicemails/GetAudio")
             .with_docs(
                 "getVoicemailAudio",
-                "Get the audio of a live voicemail",
-                "Requires the listener role, or the contact's agent. Recorded in the audit log.",
+                "Get the audio of a voicemail",
+                "Requires access to the contact's messages, or the listener role. Recorded in the audit log.",
             )
             .with_media_type(WAV)
             .with_response::<AudioFile>(&[

@@ -39,6 +39,7 @@ prompt-upload-plan = upload prompt { $prompt } (language: { $language }, { $dura
 ## Labels, and messages from nodes, which are looked up by their English text.
 
 asset-backup-corrupt = an asset in the backup is corrupt
+asset-budget-exhausted = the disk budget for contacts' files has no room for this file: an administrator must extend the data volume
 asset-disk-low = this node is too low on disk space to store assets
 prompt-audio-not-fetched = this node has not fetched the audio from its peers yet
 prompt-column-audio = AUDIO

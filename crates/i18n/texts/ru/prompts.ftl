@@ -39,6 +39,7 @@ prompt-upload-plan = загрузить аудиосообщение { $prompt }
 ## Labels, and messages from nodes, which are looked up by their English text.
 
 asset-backup-corrupt = ресурс в резервной копии повреждён
+asset-budget-exhausted = в дисковой квоте для файлов обращений нет места для этого файла: администратор должен расширить том данных
 asset-disk-low = на этом узле слишком мало места на диске для хранения ресурсов
 prompt-audio-not-fetched = этот узел ещё не получил аудио от других узлов
 prompt-column-audio = АУДИО

@@ -39,6 +39,7 @@ prompt-upload-plan = завантажити аудіоповідомлення {
 ## Labels, and messages from nodes, which are looked up by their English text.
 
 asset-backup-corrupt = ресурс у резервній копії пошкоджений
+asset-budget-exhausted = у дисковій квоті для файлів звернень немає місця для цього файлу: адміністратор має розширити том даних
 asset-disk-low = на цьому вузлі замало місця на диску для зберігання ресурсів
 prompt-audio-not-fetched = цей вузол ще не отримав аудіо від інших вузлів
 prompt-column-audio = АУДІО

@@ -14,6 +14,7 @@ use acd::record::{Record, RetentionClass};
 use acd::time::{LogTime, Millis};
 use xxhash_rust::xxh3::xxh3_128;
 
+use super::contact_files::file_references;
 use super::{LoggedRecord, PAGE_MAX, RecordQuery, RecordStore, SearchKey, UnrecordedContacts};
 use crate::error::StorageError;
 
@@ -85,7 +86,7 @@ impl Expiry {
             | SearchKey::FailedOffer(_)
             | SearchKey::Site(_)
             | SearchKey::Marked(..)
-            | SearchKey::Outcomes(..)
+            | SearchKey::AnyFlag(..)
             | SearchKey::LateContacts => contacts,
         }
     }
@@ -188,6 +189,7 @@ impl RecordStore {
                 }
             };
             let before = placed.len();
+            let mut expired_files = file_references(placed.iter().map(|placed| &placed.record));
             let records = placed.into_iter().map(|placed| placed.record);
             let (retained, done) = match self.without_expired(records, expiry, is_open) {
                 Ok(left) => left,
@@ -201,6 +203,9 @@ impl RecordStore {
             if is_done || retained.len() < before {
                 // Later amendments may outlive a contact record.
                 self.erasure().restart_orphan_search();
+                let retained_files = file_references(&retained);
+                expired_files.retain(|position, _| !retained_files.contains_key(position));
+                self.release_files(&expired_files)?;
                 self.replace_segment(segment, &retained, done)?;
             }
             if is_done {

@@ -22,6 +22,7 @@
 
 mod columns;
 mod compression;
+mod contact_files;
 mod customer_erasure;
 mod expiry;
 mod fingerprints;
@@ -52,6 +53,7 @@ pub use self::columns::{
     COLUMN_DIR, CUSTOMER_ATTRIBUTES, ColumnFilter, RecordView, SearchRange, SearchTarget, Tag,
     is_number, searchable_text,
 };
+use self::contact_files::ContactFiles;
 pub use self::customer_erasure::ErasedCustomers;
 use self::customer_erasure::RecordErasure;
 pub use self::expiry::Expiry;
@@ -110,6 +112,7 @@ pub struct RecordStore {
     index: Box<dyn RecordIndex>,
     columns: Columns,
     totals: TotalsStore,
+    files: Mutex<ContactFiles>,
     /// Notified when the index needs maintenance.
     maintenance_due: Notify,
     /// Notified when records may have gone missing and need to be backfilled from a peer.
@@ -149,6 +152,7 @@ impl RecordStore {
         let store = Self {
             columns: Columns::open(disk.clone(), &segments.identities())?,
             totals: TotalsStore::default(),
+            files: Mutex::new(ContactFiles::new(segments.covered_to().is_none())),
             segments,
             erasure: Mutex::new(RecordErasure::open(&*disk, RECORD_DIR)),
             disk,
@@ -298,6 +302,8 @@ impl RecordStore {
         range: RangeInclusive<u64>,
         records: &[&LoggedRecord],
     ) -> Result<(), StorageError> {
+        // The files go first, so that they are listed whenever `covered_to` includes them.
+        self.keep_files(records);
         let (segment, keys) = self.segments.append(range, records)?;
         self.add_to_index(&segment, keys);
         self.columns.on_segment_written(segment.from, records);

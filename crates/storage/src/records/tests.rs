@@ -1,3 +1,4 @@
+mod contact_files;
 mod customer_erasure;
 mod damage;
 mod expiring;
@@ -113,6 +114,7 @@ fn matches_scan(store: &RecordStore, records: &[LoggedRecord]) -> bool {
             | Record::Agent(_)
             | Record::Tally(_)
             | Record::Message(_)
+            | Record::File(_)
             | Record::Review(_)
             | Record::ReviewComments(_) => true,
         })
@@ -200,8 +202,8 @@ fn outcomes_key_finds_each_of_its_outcomes() {
         contact.outcome = outcome;
     }
     store.write_segment(0..=20, records.clone()).unwrap();
-    let found =
-        find_all(&store, SearchKey::Outcomes(vec![Abandoned, LostIngress], super::FlagScope::All));
+    let flags = [Abandoned, LostIngress].map(super::ContactFlag::Ended).into();
+    let found = find_all(&store, SearchKey::AnyFlag(flags, super::FlagScope::All));
     assert_eq!(found, [records[0].clone(), records[3].clone()]);
 }
 

@@ -359,9 +359,14 @@ impl<RT: AsyncRuntime> BackupsService<RT> {
         let snapshot = self.take_snapshot().await?;
         // The snapshot was taken between these two views of the state.
         assets.extend(self.node.state().view().centre().assets());
-        let assets = self.gather_assets(assets, stored.as_ref()).await?;
         let is_erased = erasure::wait_for::<RT>(erasure_index, self.node.state(), &self.records);
         let awaits_erasure = !is_erased.await;
+        // Contacts' files are too many to verify before the response, so only missing ones count.
+        let mut files = self.node.assets().contact_files(self.node.state()).await?;
+        assets.extend(self.node.assets().store().missing(&files));
+        files.retain(|file| !assets.contains(file));
+        let mut assets = self.gather_assets(assets, stored.as_ref()).await?;
+        assets.extend(files);
         let to = snapshot.meta.last_log_id.map_or(0, |id| id.index);
         let mut segments = self.records.segment_files(to);
         // A corrupt file counts as a gap.

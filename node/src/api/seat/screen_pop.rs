@@ -261,6 +261,7 @@ pub(super) fn past_contact(
         notes: String::new(),
         contact: stored.contact,
         messages: stored.conversation.map_or(0, |summary| summary.messages),
+        is_voicemail: acd::features::voicemail::is_voicemail(record),
         waited_ms: record.answered.unwrap_or(record.closed).since(since).0,
     };
     let mut notes = record.notes.clone().unwrap_or_default();

@@ -66,7 +66,7 @@ fn node_without_quorum_shows_same_live_state() {
 fn check_screenshot(cluster: &ReleasedCluster, facts: &Value) {
     let contact = facts["chat"]["messages"][1]["contact"].as_str().expect("a contact");
     for node in NODES {
-        let request = api::GetScreenshotRequest { contact: contact.into(), seq: 2 };
+        let request = api::GetScreenshotRequest { contact: contact.into(), seq: 2, attachment: 0 };
         let image = cluster.with_client("operator", node, async |client| {
             client.ask(request).await.expect("the screenshot")
         });

@@ -47,6 +47,16 @@ export function transcriptLink(workspace, contact, subtitle) {
   )
 }
 
+/** @param {Workspace} workspace @param {string} contact @param {string} subtitle */
+export function voicemailLink(workspace, contact, subtitle) {
+  const open = async () => (await lazy.conversation()).openVoicemail(contact, subtitle)
+  return h(
+    'button',
+    {type: 'button', class: 'link', ...workspace.trigger(`voicemail ${contact}`, open)},
+    t('voicemail-play'),
+  )
+}
+
 /** @param {Workspace} workspace @param {import('./model.js').PastContact} past */
 const historyItem = (workspace, past) =>
   h(
@@ -64,6 +74,7 @@ const historyItem = (workspace, past) =>
       ),
       past.notes && h('p', {class: 'note', dir: 'auto'}, past.notes),
       h('small', null, pastDetails(workspace, past)),
+      past.contact && past.voicemail && voicemailLink(workspace, past.contact, pastDetails(workspace, past)),
       past.contact && Boolean(past.messages) && transcriptLink(workspace, past.contact, pastDetails(workspace, past)),
     ),
   )

@@ -1,5 +1,6 @@
 /** The drawer with a closed contact's record and timeline. */
 import {openDrawer} from '../../components/dialog.js'
+import {openVoicemail} from '../../components/voicemail.js'
 import {button, emptyState, errorState, loadingState} from '../../components/widgets.js'
 import {ApiError, get} from '../../core/api.js'
 import {h, icon} from '../../core/dom.js'
@@ -170,6 +171,9 @@ function drawerContent(record, directory, url, signal) {
     lead: h('span', {class: 'glyph glyph--lg is-accent'}, icon(channelIcon(record.channel))),
     body: [
       record.recording && hasRole('listener') && recordingSection(contact, {directory, signal}),
+      record.channel === 'message' &&
+        record.attributes.voicemail &&
+        h('div', null, button(t('voicemail-play'), {icon: 'voicemail', onclick: () => openVoicemail(contact, title)})),
       record.notes && section(t('contacts-notes'), h('p', {class: 'record__notes', dir: 'auto'}, record.notes)),
       h(
         'dl',

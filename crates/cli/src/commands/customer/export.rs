@@ -71,6 +71,7 @@ fn describe_gap(gap: ExportGap) -> &'static str {
         ExportGap::CampaignRows => tr!("export-gap-campaign-rows"),
         ExportGap::ReviewComments => tr!("export-gap-review-comments"),
         ExportGap::CountryCode => tr!("export-gap-country-code"),
+        ExportGap::Files => tr!("export-gap-files"),
     }
 }
 

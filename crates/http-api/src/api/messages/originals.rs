@@ -67,13 +67,13 @@ async fn get_original(
     let missing = || Problem::not_found("the message has no such original or attachment");
     let recorded = page.messages.pop().filter(|found| found.seq == seq).ok_or_else(missing)?;
     let content = recorded.message.and_then(|posted| posted.content).unwrap_or_default();
-    if let (OriginalPart::Attachment(0), [file]) = (part, content.attachments.as_slice())
-        && file.asset.is_some()
+    if let OriginalPart::Attachment(index) = part
+        && let Some(file) = content.attachments.get(index).filter(|it| it.asset.is_some())
     {
         let transfer = Transfer::begin(&state, &context)?;
-        let image =
-            context.query(api::GetScreenshotRequest { contact: recorded.contact, seq }).await?;
-        return Ok(transfer.download(&file.name, image.content));
+        let (contact, attachment) = (recorded.contact, index as u32);
+        let stored = context.query(api::GetScreenshotRequest { contact, seq, attachment }).await?;
+        return Ok(transfer.download(&file.name, stored.content));
     }
     let exists = match part {
         OriginalPart::Text | OriginalPart::Raw => true,

@@ -21,6 +21,7 @@ use acd::time::LogTime;
 use super::ErasedCustomers;
 use super::orphan_search::OrphanSearch;
 use crate::error::StorageError;
+use crate::records::contact_files::file_references;
 use crate::records::index::LOG_POSITION_BYTES;
 use crate::records::index::erasure_keys::{child_prefix, customer_prefix};
 use crate::records::orphans::OrphanScan;
@@ -166,6 +167,7 @@ impl RecordErasureScan {
         let (deleted, retained): (Vec<_>, Vec<_>) =
             records.into_iter().partition(|logged| self.is_erased(logged));
         if !deleted.is_empty() {
+            store.release_files(&file_references(&deleted))?;
             store.replace_segment(segment, &retained, Expiry::default())?;
             // Offsets are not part of the keys.
             store.index.redact(&identity, build_keys(deleted.iter().map(|logged| (logged, 0))));

@@ -1,5 +1,6 @@
-//! The files that are assets: agents' attachments until their delivery, and visitors' screenshots.
+//! The files that are assets: agents' attachments and visitors' screenshots.
 
+use acd::asset::Asset;
 use acd::channel::Channel;
 use acd::command::Submission;
 use acd::features::conversations::ConversationCommand;
@@ -10,11 +11,12 @@ use openraft_rt::AsyncRuntime;
 use proto::ATTACHMENT_BYTES_MAX;
 use proto::api::v1 as api;
 use proto::stored::v1 as stored;
-use tonic::Status;
+use tonic::{Code, Status};
 
 use super::access::is_assigned;
 use super::{MessagesService, check_current, check_inbox_access};
 use crate::api::reads::service::{Viewer, malformed, not_found_status};
+use crate::assets::UploadKind;
 use crate::errors;
 use crate::rpc::Caller;
 use crate::submit::Answer;
@@ -44,8 +46,9 @@ impl<RT: AsyncRuntime> MessagesService<RT> {
             }
         });
         check.await?;
+        self.node.assets().check_budget(UploadKind::Attachment)?;
         let asset = self.node.assets().publish(request.content).await?;
-        if self.node.state().view().centre().version() < level::CALL_PRIVACY {
+        if self.node.state().view().centre().version() < level::CONTACT_FILES {
             return Ok(asset.into());
         }
         let keep = ConversationCommand::KeepDraftFile { contact: id, asset };
@@ -75,26 +78,33 @@ impl<RT: AsyncRuntime> MessagesService<RT> {
                 .map_err(malformed)
         });
         check.await?;
+        self.node.assets().check_budget(UploadKind::Screenshot)?;
         Ok(self.node.assets().publish(request.content).await?.into())
     }
 
+    /// Returns a visitor's screenshot, or a file that an agent sent.
     pub(super) async fn screenshot(
         &self,
         caller: &Caller,
-        api::GetScreenshotRequest { contact, seq }: api::GetScreenshotRequest,
+        api::GetScreenshotRequest { contact, seq, attachment }: api::GetScreenshotRequest,
     ) -> Result<api::AttachmentContent, Status> {
         // This read authorises and audits the request.
         let message = api::ListMessagesRequest {
-            contact: contact.clone(),
+            contact,
             after_seq: seq.saturating_sub(1),
             limit: 1,
             linearizable: true,
         };
-        let is_readable = !self.transcript(caller, message).await?.messages.is_empty();
-        let asset =
-            self.node.state().view().centre().screenshot(&contact, seq).filter(|_| is_readable);
-        let asset = asset.ok_or_else(|| errors::not_found(error_text!("screenshot-expired")))?;
-        Ok(api::AttachmentContent { content: self.node.assets().read(asset).await? })
+        let mut page = self.transcript(caller, message).await?;
+        let asset = page.messages.pop().filter(|it| it.seq == seq).and_then(|recorded| {
+            let file = recorded.message?.content?.attachments.into_iter().nth(attachment as usize);
+            Asset::try_from(file?.asset?).ok()
+        });
+        let not_stored = || errors::not_found(error_text!("screenshot-expired"));
+        match self.node.assets().read(asset.ok_or_else(not_stored)?).await {
+            Err(status) if status.code() == Code::NotFound => Err(not_stored()),
+            content => Ok(api::AttachmentContent { content: content? }),
+        }
     }
 
     pub(super) async fn attachment(

@@ -1,19 +1,20 @@
-//! The `Voicemails` service: delivery by connectors, and playback for agents and listeners.
+//! The `Voicemails` service: delivery by connectors, and playback for the contact's readers.
+
+use std::sync::Arc;
 
 use acd::Centre;
 use acd::asset::Asset;
 use acd::channel::Channel;
 use acd::command::Submission;
-use acd::contact::Engagement;
 use acd::features::prompts::wav;
 use acd::features::voicemail::VoicemailCommand;
 use acd::features::voicemail::limits::{DURATION_MAX, DURATION_MIN};
-use acd::ids::{ContactId, PrincipalId, QueueId};
+use acd::ids::{ContactId, QueueId};
 use acd::level;
 use acd::record::customers;
 use acd::rejection::Rejection;
 use acd::reply::Reply;
-use acd::roles::Role::{Agent, Ingress, Listener};
+use acd::roles::Role::{Admin, Agent, Ingress, Listener, Operator, Supervisor, Viewer};
 use acd::text::Attributes;
 use acd::time::LogTime;
 use i18n::error_text;
@@ -21,19 +22,20 @@ use openraft_rt::AsyncRuntime;
 use proto::api::v1 as api;
 use proto::api::v1::voicemails_server::{Voicemails, VoicemailsServer};
 use storage::assets::asset_of;
+use tokio::sync::Semaphore;
 use tonic::{Request, Response, Status};
 
 use super::StateGauge;
+use super::messages::find_voicemail;
 use crate::api::auth::permissions::AccessRule::AnyOf;
 use crate::api::auth::permissions::ScopePolicy::{Commands, Filtered};
-use crate::api::auth::permissions::{ApiKeyUse, Method, scope_of};
-use crate::api::auth::visibility::is_live_contact_in_scope;
+use crate::api::auth::permissions::{ApiKeyUse, Method};
 use crate::api::common::catch_up::ensure_erasures_applied;
 use crate::api::common::intake::{authenticated_caller, caller, rejection_response};
-use crate::api::common::missing_records::{retry_later_error, retry_later_response};
+use crate::api::common::missing_records::retry_later_response;
 use crate::api::context::ServiceContext;
-use crate::api::reads::audit_customer_read;
 use crate::api::reads::service::malformed;
+use crate::api::reads::{ReadsService, audit_customer_read};
 use crate::errors;
 use crate::node::Node;
 use crate::rpc::Routes;
@@ -42,11 +44,16 @@ use crate::submit::{Answer, answer_to_wire};
 
 /// Maximum size of a request: the longest voicemail and its attributes.
 const REQUEST_BYTES_MAX: usize = 3 << 20;
+const CONCURRENT_LOOKUPS_MAX: usize = 4;
 
 pub(super) const METHODS: &[Method] = &[
     Method::new("/quorumcall.api.v1.Voicemails/Deliver", AnyOf(&[Ingress]), Commands),
-    Method::new("/quorumcall.api.v1.Voicemails/GetAudio", AnyOf(&[Agent, Listener]), Filtered)
-        .api_keys(ApiKeyUse::WithQuorum),
+    Method::new(
+        "/quorumcall.api.v1.Voicemails/GetAudio",
+        AnyOf(&[Viewer, Supervisor, Operator, Admin, Agent, Listener]),
+        Filtered,
+    )
+    .api_keys(ApiKeyUse::WithQuorum),
 ];
 pub(super) const SECTIONS: &[SessionSection] = &[];
 pub(super) const GAUGES: &[StateGauge] = &[StateGauge {
@@ -56,12 +63,14 @@ pub(super) const GAUGES: &[StateGauge] = &[StateGauge {
 }];
 
 pub(super) fn add_to<RT: AsyncRuntime>(routes: Routes, context: &ServiceContext<RT>) -> Routes {
-    let server = VoicemailsServer::new(VoicemailService { node: context.node.clone() });
+    let lookups = Arc::new(Semaphore::new(CONCURRENT_LOOKUPS_MAX));
+    let server = VoicemailsServer::new(VoicemailService { node: context.node.clone(), lookups });
     routes.add_service(server.max_decoding_message_size(REQUEST_BYTES_MAX))
 }
 
 struct VoicemailService<RT: AsyncRuntime> {
     node: Node<RT>,
+    lookups: Arc<Semaphore>,
 }
 
 /// Builds the command for `request`. Checks it first, so that the retries of a rejected voicemail do
@@ -89,17 +98,6 @@ fn predates_erasure(centre: &Centre, request: &api::DeliverVoicemailRequest) -> 
     Attributes::new(&request.attributes).is_ok_and(|attributes| {
         centre.erasure_time(&customers(Channel::Message, &attributes)) > Some(recorded)
     })
-}
-
-/// Returns the audio of contact `id`, if `principal` is its agent or a listener with it in scope.
-fn audio_for(centre: &Centre, principal: &PrincipalId, id: &ContactId) -> Option<Asset> {
-    let contact = centre.contact(id)?;
-    let is_own =
-        |with: Engagement| centre.tables().agent(with.agent).id().as_str() == principal.as_str();
-    let is_allowed = contact.stage.engagement().is_some_and(is_own)
-        || scope_of(centre, principal, &[Listener])
-            .is_ok_and(|scope| is_live_contact_in_scope(&scope, centre, contact));
-    centre.voicemail(id).filter(|_| is_allowed)
 }
 
 #[service_macro::grpc_service]
@@ -144,15 +142,9 @@ impl<RT: AsyncRuntime> Voicemails for VoicemailService<RT> {
         let caller = authenticated_caller(&message)?;
         let id = ContactId::new(&message.get_ref().contact).map_err(malformed)?;
         ensure_erasures_applied(&self.node).await?;
-        let audio = audio_for(self.node.state().view().centre(), &caller.principal, &id);
-        let unknown = Rejection::Unknown { kind: "voicemail", id: id.to_string() };
-        let audio = audio.ok_or_else(|| errors::not_found(errors::rejection(&unknown)))?;
-        let wav = self
-            .node
-            .assets()
-            .read_local(audio)
-            .await?
-            .ok_or_else(|| retry_later_error(error_text!("prompt-audio-not-fetched")))?;
+        let permit = ReadsService::<RT>::acquire_permit(&self.lookups).await?;
+        let audio = find_voicemail(&self.node, permit, &caller.principal, &id).await?;
+        let wav = self.node.assets().read(audio).await?;
         audit_customer_read(&self.node, &caller, Some(id.as_str()), None).await?;
         Ok(Response::new(api::VoicemailAudio { wav }))
     }

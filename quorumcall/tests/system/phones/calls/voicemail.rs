@@ -107,6 +107,9 @@ fn message_ends_with_hash_or_hang_up_and_survives_a_restore() {
         let contact = centre.wait_for_only_contact();
         let outcomes = wait_for_report(&centre, 3)["outcomes"].take();
         assert_eq!([&outcomes["voicemail"], &outcomes["disconnected"]], [2, 1]);
+        // Only its record keeps the audio of a closed contact.
+        centre.must_succeed(&["contact", "remove", &contact, "--reason", "test", "--yes"]);
+        centre.wait_for_no_contacts();
         let backup = centre.save_backup();
         centre.restore(1, &backup);
         assert_eq!(voices_in(&centre, &contact).await, ["ann"]);
