@@ -278,6 +278,11 @@ pub enum ConfigCommand {
         /// The webhook's expected revision, or `None` to skip the check.
         expected: Option<Revision>,
     },
+    /// Resumes a webhook's delivery at its first rejected event.
+    ReplayWebhook {
+        /// The webhook whose events are sent again.
+        webhook: WebhookId,
+    },
     /// Acquires or renews a gateway's exclusive lease to deliver a webhook's events, and reports
     /// its progress. The lease lasts for
     /// [`WEBHOOK_RESERVED_FOR`](crate::limits::WEBHOOK_RESERVED_FOR). Not audited.
@@ -313,6 +318,7 @@ macro_rules! feature_config_command {
         ConfigCommand::PutWebhook { .. }
             | ConfigCommand::DeleteWebhook { .. }
             | ConfigCommand::ReportWebhook { .. }
+            | ConfigCommand::ReplayWebhook { .. }
             | ConfigCommand::DeleteScript { .. }
             | ConfigCommand::DeleteFlow { .. }
     };

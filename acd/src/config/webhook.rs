@@ -109,6 +109,31 @@ pub struct WebhookProgress {
     /// The time range of the events most recently dropped because they could not be delivered in
     /// time, if any.
     pub missed: Option<MissedEvents>,
+    /// The events that the receiver kept rejecting, while they can be replayed.
+    pub rejected: Option<RejectedEvents>,
+}
+
+impl WebhookProgress {
+    /// Returns the dropped events, unless a replay would deliver them all.
+    pub fn lost(&self) -> Option<MissedEvents> {
+        let is_kept = |missed: &MissedEvents| {
+            self.rejected.is_some_and(|kept| kept.from <= missed.from && missed.to <= kept.to)
+        };
+        self.missed.filter(|missed| !is_kept(missed))
+    }
+}
+
+/// The period of the events that were skipped because the receiver kept rejecting them.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct RejectedEvents {
+    /// The cluster epoch to which `index` refers.
+    pub epoch: u64,
+    /// The log index just before the first event.
+    pub index: u64,
+    /// Log time of the first event.
+    pub from: LogTime,
+    /// Log time of the last event.
+    pub to: LogTime,
 }
 
 /// A range of events dropped because they could not be delivered in time.

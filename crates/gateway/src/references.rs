@@ -7,6 +7,7 @@ use std::time::Duration;
 use acd::ids::QueueId;
 use client::{Client, ClientError, Identity};
 use proto::api::v1 as api;
+use proto::api::v1::reads_client::ReadsClient;
 use proto::stored::v1::Channel;
 use tokio::time::sleep;
 use upstream::discovery::CALL_TIMEOUT;
@@ -26,8 +27,10 @@ pub struct References {
     pub sites: BTreeSet<String>,
     /// The queue ids used as values in the `[queues]` section of `gateway.toml`.
     pub queues: BTreeSet<String>,
-    /// The queues of the chat, mailboxes and bots, each with the channel that it must accept.
+    /// The queues of the chat, mailboxes, rules and bots, each with the channel that it must accept.
     pub routes: BTreeSet<(QueueId, Channel)>,
+    /// The skills that the mailboxes' rules require.
+    pub skills: BTreeSet<String>,
     /// The names of the sections in `gateway.toml` that are ignored because `[asterisk]` is not
     /// configured.
     pub unused_tables: Vec<&'static str>,
@@ -61,6 +64,25 @@ impl References {
             }
         };
         Ok(self.routes.iter().map(status).collect())
+    }
+
+    /// Returns the skills of the mailboxes' rules that the cluster lacks.
+    pub async fn missing_skills(&self, client: &Client) -> Result<BTreeSet<String>, ClientError> {
+        if self.skills.is_empty() {
+            return Ok(BTreeSet::new());
+        }
+        let read = client.read(|channel| async move {
+            let request = api::GetConfigurationRequest::default();
+            let mut response = ReadsClient::new(channel).get_configuration(request).await?;
+            let mut missing = self.skills.clone();
+            while let Some(listed) = response.get_mut().message().await? {
+                if let Some(api::configured_object::Object::Skill(skill)) = listed.object {
+                    missing.remove(&skill.id);
+                }
+            }
+            Ok(response.map(|_| missing))
+        });
+        read.await
     }
 
     /// Checks that the sites and queues in `gateway.toml` exist in the cluster. Also warns of
@@ -130,6 +152,9 @@ impl References {
                     "gateway.toml: the queue does not exist or does not accept this channel"
                 );
             }
+        }
+        for skill in self.missing_skills(&client).await? {
+            tracing::warn!(skill, "gateway.toml: a mailbox's rule requires an unknown skill");
         }
         Ok(None)
     }

@@ -30,6 +30,16 @@ pub(crate) struct MailCursor {
     started_at: i64,
     /// The latest arrival time of ingested mail.
     latest_arrival: i64,
+    /// The mail that the first start skipped, until its import is complete or declined.
+    pub skipped: Option<SkippedMail>,
+}
+
+/// The UIDs of the mail from before a mailbox was added that has not been imported.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) struct SkippedMail {
+    pub after_uid: u32,
+    /// 0 if it must be found by arrival time, as after the UIDs have changed.
+    pub last_uid: u32,
 }
 
 impl MailCursor {
@@ -42,6 +52,7 @@ impl MailCursor {
             backlog_since: now - i64::from(import_days) * DAY_SECS,
             started_at: now,
             latest_arrival: 0,
+            skipped: (import_days == 0).then_some(SkippedMail { after_uid: 0, last_uid }),
         }
     }
 
@@ -54,6 +65,9 @@ impl MailCursor {
             backlog_since: fields.next()?.parse().ok()?,
             started_at: fields.next()?.parse().ok()?,
             latest_arrival: fields.next()?.parse().ok()?,
+            skipped: fields.next().zip(fields.next()).and_then(|(after, last)| {
+                Some(SkippedMail { after_uid: after.parse().ok()?, last_uid: last.parse().ok()? })
+            }),
         })
     }
 
@@ -62,7 +76,8 @@ impl MailCursor {
         let is_stale = epoch != self.epoch || last_uid < self.uid;
         if is_stale {
             let backlog_since = self.backlog_since.max(self.latest_arrival - RESCAN_OVERLAP_SECS);
-            *self = Self { epoch, uid: 0, backlog_end: last_uid, backlog_since, ..*self };
+            let skipped = self.skipped.map(|_| SkippedMail::default());
+            *self = Self { epoch, uid: 0, backlog_end: last_uid, backlog_since, skipped, ..*self };
         }
         is_stale
     }
@@ -73,10 +88,19 @@ impl MailCursor {
         if self.uid >= self.backlog_end {
             return after(self.uid);
         }
-        // SINCE compares dates in the server's time zone.
-        let since = Timestamp::from_second((self.backlog_since - DAY_SECS).max(DAY_SECS));
-        let since = since.unwrap_or_default().strftime("%d-%b-%Y");
+        let since = search_date(self.backlog_since - DAY_SECS);
         format!("{} OR SINCE {since} {}", after(self.uid), after(self.backlog_end))
+    }
+
+    /// Returns IMAP search criteria for a superset of the unread mail from before the mailbox was
+    /// added, or `None` if the folder was empty.
+    pub fn skipped_criteria(&self) -> Option<String> {
+        let before = search_date(self.started_at + 2 * DAY_SECS);
+        (self.backlog_end > 0).then(|| format!("UID 1:{} UNSEEN BEFORE {before}", self.backlog_end))
+    }
+
+    pub fn predates_mailbox(&self, mail: MailSummary) -> bool {
+        mail.arrived_at < self.started_at
     }
 
     /// Returns whether `mail` belongs to the part of the backlog that is not ingested. `sent_at`, if
@@ -95,10 +119,21 @@ impl MailCursor {
     }
 }
 
+/// Formats a date for a search. Servers compare dates in their own time zone, so callers add a day.
+fn search_date(second: i64) -> String {
+    Timestamp::from_second(second.max(DAY_SECS))
+        .unwrap_or_default()
+        .strftime("%d-%b-%Y")
+        .to_string()
+}
+
 impl fmt::Display for MailCursor {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Self { epoch, uid, backlog_end, backlog_since, started_at, latest_arrival } = self;
-        write!(f, "{epoch} {uid} {backlog_end} {backlog_since} {started_at} {latest_arrival}")
+        let Self { epoch, uid, backlog_end, backlog_since, started_at, latest_arrival, skipped } =
+            self;
+        write!(f, "{epoch} {uid} {backlog_end} {backlog_since} {started_at} {latest_arrival}")?;
+        // Release 0.1.6 ignores further fields.
+        skipped.map_or(Ok(()), |it| write!(f, " {} {}", it.after_uid, it.last_uid))
     }
 }
 
@@ -122,6 +157,17 @@ mod tests {
         assert!(cursor.is_excluded(MailSummary { is_seen: true, ..recent }, None));
         assert!(cursor.is_excluded(mail(80, NOW - 3 * DAY_SECS), None));
         assert!(!cursor.is_excluded(mail(91, 0), Some(0)), "old mail moved into the folder");
+    }
+
+    #[test]
+    fn only_a_new_mailbox_without_import_days_offers_its_mail() {
+        let mut cursor = MailCursor::initial("a".into(), 90, 0, NOW);
+        assert_eq!(cursor.skipped, Some(SkippedMail { after_uid: 0, last_uid: 90 }));
+        assert_eq!(MailCursor::initial("a".into(), 90, 2, NOW).skipped, None);
+        assert_eq!(MailCursor::parse("a 90 90 1 1 0").unwrap().skipped, None);
+        cursor.reconcile("b".into(), 40);
+        assert_eq!(cursor.skipped, Some(SkippedMail::default()));
+        assert_eq!(cursor.skipped_criteria().unwrap(), "UID 1:40 UNSEEN BEFORE 17-Jan-2027");
     }
 
     #[test]

@@ -139,6 +139,13 @@ async fn server_failures_are_never_charged_to_a_mail() {
 }
 
 #[tokio::test]
+async fn unparsable_response_does_not_block_the_folder() {
+    let opened = "* FLAGS (\\Seen \"ярлик)\r\n* XNEW 1\r\n* OK [UIDVALIDITY 1] ok\r\nTAG OK Готово";
+    let mail = ScriptedServer::imap("EXAMINE", opened).await.download(0).await.unwrap();
+    assert!(matches!(mail, MailDownload::Complete { raw, .. } if raw == MAIL.as_bytes()));
+}
+
+#[tokio::test]
 async fn mail_keeps_its_time_of_arrival_in_the_mailbox() {
     let summary = "* 1 FETCH (UID 1 RFC822.SIZE 25 INTERNALDATE \"21-Dec-2026 10:44:00 +0200\")\r\nTAG OK done";
     let server = ScriptedServer::imap("INTERNALDATE", summary).await;

@@ -7,6 +7,8 @@ use acd::rejection::Rejection;
 use acd::text::{Attributes, Label};
 use proto::stored::v1 as stored;
 
+use crate::IncomingMessage;
+
 const FIELD_BYTES_MAX: usize = 1_000;
 const NAME_BYTES_MAX: usize = 255;
 /// Stands for a text that is empty.
@@ -50,6 +52,28 @@ pub(crate) fn fit_content(
     })
 }
 
+/// Keeps only what an agent needs to read and answer a message, and what its erasure needs.
+pub(crate) fn reduce_to_essentials(mut message: IncomingMessage) -> IncomingMessage {
+    let mut full = std::mem::take(&mut message.content);
+    truncate(&mut full.from, NAME_BYTES_MAX);
+    message.content = stored::MessageContent {
+        text: full.text,
+        subject: full.subject,
+        from: full.from,
+        reply_to: full.reply_to,
+        message_id: full.message_id,
+        locator: full.locator,
+        is_echo: full.is_echo,
+        truncated: true,
+        ..Default::default()
+    };
+    message
+        .attributes
+        .retain(|(name, _)| ["from", "customer", "sender", "unverified"].contains(name));
+    message.acknowledgement = None;
+    message
+}
+
 /// Encodes the attributes that have a value.
 pub(crate) fn fit_attributes(items: Vec<(&str, String)>) -> Result<Attributes, Rejection> {
     let mut items = items.into_iter().filter(|(_, value)| !value.is_empty());
@@ -68,6 +92,25 @@ pub(crate) fn fit_label(text: &str) -> Label {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn message_with_unusable_metadata_keeps_its_text() {
+        let (text, to) = ("Hello".to_owned(), vec!["x".repeat(100_000)]);
+        let content = stored::MessageContent { text, to, ..Default::default() };
+        assert!(fit_content(content.clone()).is_err());
+        let reduced = reduce_to_essentials(IncomingMessage {
+            thread: acd::ids::ThreadKey::new("t").unwrap(),
+            id: "1".to_owned(),
+            content,
+            handling: crate::MessageHandling::Route,
+            arrived_at_ms: None,
+            attributes: vec![("from", "a@customer.test".to_owned())],
+            acknowledgement: None,
+            routing: Default::default(),
+        });
+        assert_eq!(reduced.attributes.len(), 1);
+        assert_eq!(fit_content(reduced.content).unwrap().text, "Hello");
+    }
 
     #[test]
     fn oversized_and_empty_input_is_accepted() {

@@ -64,6 +64,7 @@ async fn acquire(inbox: &str, sink: &InboxSink) -> Instant {
             |is_failing: bool| is_standby && (!is_failing || began.elapsed() >= HANDOVER_DURATION);
         if is_handed_over(sink.receiving.is_failing()) {
             sink.receiving.stand_by();
+            sink.rejected_routings.clear();
         }
         if is_handed_over(sink.sending.is_failing()) {
             sink.sending.unregister();

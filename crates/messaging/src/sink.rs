@@ -5,6 +5,7 @@ use std::sync::atomic::AtomicU64;
 use std::sync::atomic::Ordering::Relaxed;
 
 use acd::channel::Channel;
+use acd::features::channels::MailRouting;
 use acd::features::conversations::{
     ConversationCommand, ConversationRoute, InboxId, InboxProgress,
 };
@@ -18,8 +19,9 @@ use tokio::sync::{Mutex, Notify, watch};
 use upstream::service_health::{ServiceKind, ServiceRegistry};
 
 use crate::health::InboxService;
-use crate::limits::{fit_attributes, fit_content, fit_label};
+use crate::limits::{fit_attributes, fit_content, fit_label, reduce_to_essentials};
 use crate::metrics::InboxMetrics;
+use crate::rerouting::RejectedRoutings;
 use crate::{InboxError, InboxSource, IncomingMessage, MessageHandling};
 
 /// The cluster's side of an inbox, to which a source passes its messages.
@@ -37,6 +39,7 @@ pub struct InboxSink {
     pub(crate) receiving: InboxService,
     pub(crate) sending: InboxService,
     pub(crate) archiving: InboxService,
+    pub(crate) rejected_routings: RejectedRoutings,
     /// The log index of the last message or lease renewal.
     committed_index: AtomicU64,
 }
@@ -59,6 +62,7 @@ impl InboxSink {
         let archiving = InboxService::new(services, ServiceKind::SentFolder, &inbox);
         let (cursor, lease_lost, committed_index) = Default::default();
         Self {
+            rejected_routings: RejectedRoutings::new(services, &inbox),
             clients,
             inbox,
             queue,
@@ -75,19 +79,46 @@ impl InboxSink {
     }
 
     /// Commits `message`, unless it is a duplicate, together with the read position after it.
+    /// If the cluster rejects the message's routing, the message goes to the inbox's own queue.
     ///
     /// # Errors
     ///
-    /// Fails without a quorum, the lease or a suitable queue. The source must not skip the message.
+    /// Fails if no message can be committed: without a quorum, the lease or the inbox's own queue.
+    /// The source must not skip the message.
     pub async fn deliver(&self, message: IncomingMessage, cursor: &str) -> Result<(), InboxError> {
-        let progress = InboxProgress { holder: self.holder.clone(), cursor: Label::new(cursor)? };
         let is_notice = message.handling != MessageHandling::Route;
-        self.commit(&self.receive_command(message, Some(progress))?, cursor).await?;
+        let routing = message.routing.clone();
+        match self.commit_message(message.clone(), cursor).await {
+            Ok(()) => self.rejected_routings.on_accepted(&routing),
+            Err(InboxError::Rejected(reason)) if routing != MailRouting::default() => {
+                let message = IncomingMessage { routing: MailRouting::default(), ..message };
+                self.commit_message(message, cursor).await?;
+                tracing::warn!(inbox = %self.inbox, reason, "rule rejected; used the inbox's queue");
+                self.rejected_routings.on_rejected(routing, &reason);
+            }
+            Err(error) => return Err(error),
+        }
         self.metrics.notices.fetch_add(is_notice.into(), Relaxed);
         self.metrics.received.fetch_add(1, Relaxed);
         self.metrics.is_up.store(true, Relaxed);
         self.receiving.report_success();
         Ok(())
+    }
+
+    async fn commit_message(
+        &self,
+        message: IncomingMessage,
+        cursor: &str,
+    ) -> Result<(), InboxError> {
+        let progress = InboxProgress { holder: self.holder.clone(), cursor: Label::new(cursor)? };
+        let command = match self.receive_command(message.clone(), Some(progress.clone())) {
+            Ok(command) => command,
+            Err(error) => {
+                tracing::warn!(inbox = %self.inbox, %error, "message metadata is invalid; reducing it");
+                self.receive_command(reduce_to_essentials(message), Some(progress))?
+            }
+        };
+        self.commit(&command, cursor).await
     }
 
     pub(crate) fn receive_command(
@@ -143,6 +174,23 @@ impl InboxSink {
     /// Fails without a quorum or the lease.
     pub async fn advance(&self, cursor: &str) -> Result<(), InboxError> {
         self.commit(&self.lease_command(Some(Label::new(cursor)?)), cursor).await
+    }
+
+    /// Offers `unread` earlier messages for import, or with zero ends the offer. Returns whether an
+    /// administrator has accepted the offer, or `None` until the decision.
+    ///
+    /// # Errors
+    ///
+    /// Fails without a quorum, and below feature level 7.
+    pub async fn offer_import(&self, unread: usize) -> Result<Option<bool>, InboxError> {
+        let listed = self.client().ask(api::ListInboxesRequest { linearizable: true }).await?;
+        let status = listed.inboxes.into_iter().find(|it| it.id == self.inbox.as_str());
+        let (status, unread) = (status.unwrap_or_default(), unread.try_into().unwrap_or(u32::MAX));
+        if status.importable != unread {
+            let offer = ConversationCommand::OfferImport { inbox: self.inbox.clone(), unread };
+            self.client().submit_conversation(None, &offer).await?;
+        }
+        Ok(status.import_accepted)
     }
 
     /// Records that the source is healthy and has no unread messages.

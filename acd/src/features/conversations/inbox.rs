@@ -32,10 +32,17 @@ pub struct Inbox {
     pub used: LogTime,
     /// Whether a gateway has read an e-mail from the inbox, at feature level 6.
     pub is_mailbox: bool,
+    /// The number of unread mails from before the mailbox was added that can be imported.
+    pub importable: u32,
+    /// Whether an administrator accepted their import, or `None` until the decision.
+    pub import_accepted: Option<bool>,
 }
 
 stored_messages! {
-    Inbox { id, owner, holder, cursor, is_mailbox; leased_until as leased_until_ms, used as used_ms }
+    Inbox {
+        id, owner, holder, cursor, is_mailbox, importable, import_accepted;
+        leased_until as leased_until_ms, used as used_ms
+    }
 }
 
 /// An inbox with its collections, which snapshots share until the next write.
@@ -126,6 +133,8 @@ impl Centre {
                 cursor: None,
                 used,
                 is_mailbox: false,
+                importable: 0,
+                import_accepted: None,
             }
             .into()
         });

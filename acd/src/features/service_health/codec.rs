@@ -13,7 +13,7 @@ stored_text!(ServiceName);
 stored_words! {
     ServiceKind {
         Pbx, Trunk, InboxReceive, InboxSend, Crm, Webhook, Transcription, RecordingFiles, SentFolder,
-        PbxFeature
+        PbxFeature, InboxRouting
     }
     ServiceState { Unknown, Healthy, Unreachable, Timeout, Credentials, Throttled, Rejected }
 }

@@ -46,9 +46,19 @@ pub enum ServiceKind {
     SentFolder,
     /// An optional part of the PBX: `amd`, the sounds of a language, or the connector's `outbox`.
     PbxFeature,
+    /// A queue or skill of a mailbox's rule, named `INBOX:queue:ID` or `INBOX:skill:ID`.
+    InboxRouting,
 }
 
 impl ServiceKind {
+    /// Returns the feature level from which the state may contain the kind.
+    pub fn level(self) -> u32 {
+        match self {
+            Self::InboxRouting => crate::level::RELIABLE_INTAKE,
+            _ => crate::level::SERVICE_HEALTH,
+        }
+    }
+
     /// Returns the kind's name in JSON, metrics and alarm ids.
     pub fn name(self) -> &'static str {
         match self {
@@ -56,6 +66,7 @@ impl ServiceKind {
             Self::Trunk => "trunk",
             Self::InboxReceive => "inbox-receive",
             Self::InboxSend => "inbox-send",
+            Self::InboxRouting => "inbox-routing",
             Self::SentFolder => "sent-folder",
             Self::PbxFeature => "pbx-feature",
             Self::Crm => "crm",

@@ -5,6 +5,7 @@ use crate::apply::{Outcome, unknown_object};
 use crate::config::limit;
 use crate::event::ObjectKind;
 use crate::ids::{Revision, WebhookId};
+use crate::level;
 use crate::limits;
 use crate::rejection::Rejection;
 use crate::reply::Reply;
@@ -62,6 +63,25 @@ impl Centre {
         self.emit_deleted(ObjectKind::Webhook, id.as_str())
     }
 
+    /// Moves a webhook's cursor back to its first rejected event. Ends the lease, so that its holder
+    /// cannot overwrite the cursor.
+    pub(super) fn replay_webhook(&mut self, id: &WebhookId) -> Outcome {
+        let existing = self.features.webhooks.by_id.get_mut(id);
+        let existing = existing.ok_or_else(|| unknown_object("webhook", id.as_str()))?;
+        let progress = &mut existing.progress;
+        let Some(first) = progress.rejected else {
+            return Err(unknown_object("rejected events of webhook", id.as_str()));
+        };
+        // An earlier event may still be undelivered.
+        if first.epoch != progress.epoch || first.index < progress.index {
+            (progress.epoch, progress.index, progress.upto) =
+                (first.epoch, first.index, first.from);
+        }
+        progress.missed = progress.lost();
+        (progress.rejected, progress.gone, existing.sender) = (None, false, None);
+        Ok(Reply::Done)
+    }
+
     /// Takes or renews the lease that makes gateway `sender` the only one to deliver a webhook's
     /// events, and records its delivery `progress`. Only the current leaseholder may report
     /// progress, since any other gateway's progress is out of date.
@@ -71,7 +91,7 @@ impl Centre {
         sender: Label,
         progress: Option<WebhookProgress>,
     ) -> Outcome {
-        let now = self.clocks.now;
+        let (now, can_replay) = (self.clocks.now, self.supports_level(level::RELIABLE_INTAKE));
         let existing = self
             .features
             .webhooks
@@ -88,7 +108,8 @@ impl Centre {
             }
         }
         if let Some(progress) = progress {
-            existing.progress = progress;
+            let rejected = progress.rejected.filter(|_| can_replay);
+            existing.progress = WebhookProgress { rejected, ..progress };
         }
         existing.sender = Some(sender);
         existing.reserved = now.plus(limits::WEBHOOK_RESERVED_FOR);

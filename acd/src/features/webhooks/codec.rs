@@ -5,7 +5,9 @@ use alloc::string::String;
 use crate::codec::stored::{Stored, stored_messages};
 use crate::rejection::Rejection;
 use crate::snapshot::decode_unbounded_time;
-use crate::webhook::{MissedEvents, Webhook, WebhookConfig, WebhookProgress, WebhookSecret};
+use crate::webhook::{
+    MissedEvents, RejectedEvents, Webhook, WebhookConfig, WebhookProgress, WebhookSecret,
+};
 
 stored_messages! {
     Webhook {
@@ -14,8 +16,9 @@ stored_messages! {
     }
     WebhookConfig { id, url, events, queues, addresses }
     WebhookProgress {
-        epoch, index, waiting, failure, gone, tested, test_failure, missed; upto as upto_ms
+        epoch, index, waiting, failure, gone, tested, test_failure, missed, rejected; upto as upto_ms
     }
+    RejectedEvents { epoch, index; from as from_ms, to as to_ms }
     MissedEvents { ; from as from_ms, to as to_ms, told as told_ms }
 }
 

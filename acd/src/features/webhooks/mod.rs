@@ -56,6 +56,10 @@ impl Feature for Webhooks {
             ConfigCommand::DeleteWebhook { webhook, .. } => {
                 by_admin("webhook remove").with_subject(webhook)
             }
+            ConfigCommand::ReplayWebhook { webhook } => {
+                centre_wide_metadata("webhook replay", level::RELIABLE_INTAKE, &[Role::Admin])
+                    .with_subject(webhook)
+            }
             ConfigCommand::ReportWebhook { .. } => CommandMetadata {
                 limit: ScopeHandling::Whole,
                 ..unaudited_metadata(level::WEBHOOKS, Roles::of(&[Role::Gateway]))
@@ -73,6 +77,7 @@ impl Feature for Webhooks {
             ConfigCommand::DeleteWebhook { webhook, expected } => {
                 centre.delete_webhook(&webhook, expected)
             }
+            ConfigCommand::ReplayWebhook { webhook } => centre.replay_webhook(&webhook),
             ConfigCommand::ReportWebhook { webhook, sender, progress } => {
                 centre.report_webhook(&webhook, sender, progress)
             }

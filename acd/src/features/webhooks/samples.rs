@@ -8,12 +8,20 @@ use crate::codec::samples::values::{TIMESTAMP, label, queue};
 use crate::command::ConfigCommand;
 use crate::config::WebUrl;
 use crate::ids::{EventName, Revision, WebhookId};
-use crate::webhook::{MissedEvents, WebhookConfig, WebhookProgress, WebhookSecret};
+use crate::webhook::{MissedEvents, RejectedEvents, WebhookConfig, WebhookProgress, WebhookSecret};
 
 pub(super) fn commands() -> Vec<ConfigCommand> {
     use ConfigCommand as C;
 
-    let mut samples = Vec::new();
+    let rejected = Some(RejectedEvents { epoch: 1, index: 4_200, from: TIMESTAMP, to: TIMESTAMP });
+    let mut samples = vec![
+        C::ReplayWebhook { webhook: webhook(false).id },
+        C::ReportWebhook {
+            webhook: webhook(false).id,
+            sender: label(),
+            progress: Some(WebhookProgress { rejected, ..webhook_progress() }),
+        },
+    ];
     for set in [true, false] {
         let expected = set.then_some(Revision(3));
         samples.extend([
@@ -57,5 +65,6 @@ fn webhook_progress() -> WebhookProgress {
         tested: Revision(2),
         test_failure: Some(label()),
         missed: Some(MissedEvents { from: TIMESTAMP, to: TIMESTAMP, told: Some(TIMESTAMP) }),
+        rejected: None,
     }
 }

@@ -5,7 +5,9 @@
 //! receiver that was down gets every event, at worst twice.
 
 use crate::collections::digest::Digest;
-pub use crate::config::webhook::{MissedEvents, WebhookConfig, WebhookProgress, WebhookSecret};
+pub use crate::config::webhook::{
+    MissedEvents, RejectedEvents, WebhookConfig, WebhookProgress, WebhookSecret,
+};
 use crate::ids::Revision;
 use crate::text::Label;
 use crate::time::LogTime;
@@ -54,6 +56,7 @@ impl Webhook {
             tested,
             test_failure,
             missed,
+            rejected,
         } = progress;
         out.u64(*epoch).u64(*index).u64(upto.0).u32(*waiting).u8(u8::from(*gone)).u64(tested.0);
         for text in [failure, test_failure, sender] {
@@ -66,6 +69,10 @@ impl Webhook {
                 out.u64(delivered.0);
             });
         });
+        // Absence adds nothing, so that the hash equals that of feature level 6.
+        if let Some(RejectedEvents { epoch, index, from, to }) = *rejected {
+            out.u64(epoch).u64(index).u64(from.0).u64(to.0);
+        }
         out.u64(revision.0).u64(reserved.0).finish()
     }
 }

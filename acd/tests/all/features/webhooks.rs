@@ -55,6 +55,36 @@ fn lease_is_exclusive_and_successor_resumes_at_cursor() {
 }
 
 #[test]
+fn replay_resumes_at_the_first_rejected_event_and_fences_the_sender() {
+    let (from, to) = (LogTime(5), LogTime(7));
+    let rejected = Some(acd::webhook::RejectedEvents { epoch: 1, index: 20, from, to });
+    let missed = Some(acd::webhook::MissedEvents { from, to, told: None });
+    let replay = || ConfigCommand::ReplayWebhook { webhook: webhook("crm").id };
+    let skipped = |level, index| {
+        let mut s = Scene::at_level(level);
+        s.apply_ok("olena", put(webhook("crm")));
+        s.apply_ok("desk", report("web-kyiv 1", None));
+        let progress = WebhookProgress { epoch: 1, index, rejected, missed, ..Default::default() };
+        let (webhook, sender) = (webhook("crm").id, label("web-kyiv 1"));
+        s.apply_ok(
+            "desk",
+            ConfigCommand::ReportWebhook { webhook, sender, progress: Some(progress) },
+        );
+        s
+    };
+    for (cursor, resumed) in [(50, 20), (10, 10)] {
+        let mut s = skipped(acd::level::LATEST, cursor);
+        assert_eq!(crm(&s).progress.lost(), None);
+        s.apply_ok("olena", replay());
+        assert_eq!(s.refused("desk", report("web-kyiv 1", Some(51))).code(), "unknown");
+        let progress = &crm(&s).progress;
+        assert_eq!((progress.index, progress.rejected, progress.missed), (resumed, None, None));
+        assert_eq!(s.refused("olena", replay()).code(), "unknown");
+    }
+    assert_eq!(crm(&skipped(acd::level::RELIABLE_INTAKE - 1, 50)).progress.rejected, None);
+}
+
+#[test]
 fn update_keeps_cursor_and_secret_and_resumes_delivery() {
     let mut s = Scene::new();
     s.apply_ok("olena", put(webhook("crm")));

@@ -215,6 +215,7 @@ impl Model {
             }
             C::DeleteScript { .. } => unreachable!("the model has no scripts"),
             C::DeleteFlow { .. } => unreachable!("the model has no IVR"),
+            C::ReplayWebhook { .. } => unreachable!("the model has no rejected events"),
             C::PutChoice { config, expected } => self.put_code(config, expected),
             C::DeleteChoice { list, choice, expected } => self.delete_code(list, choice, expected),
             C::PutCallbacks { queue, rules, expected } => {

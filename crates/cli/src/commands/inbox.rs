@@ -27,13 +27,17 @@ use crate::terminal::Terminal;
 pub enum InboxVerb {
     /// List the inboxes with their readers, conversations and unsent replies.
     List(ReadArgs),
+    /// Import the unread mail from before a mailbox was added.
+    Import(InboxChangeArgs),
+    /// Decline the import of a mailbox's unread mail.
+    SkipImport(InboxChangeArgs),
     /// Delete a retired inbox with its read position and unsent replies.
-    Delete(InboxDeleteArgs),
+    Delete(InboxChangeArgs),
 }
 
-/// Arguments of `quorumcall inbox delete`.
+/// Arguments of the commands that change an inbox.
 #[derive(Debug, Args)]
-pub struct InboxDeleteArgs {
+pub struct InboxChangeArgs {
     /// Inbox name, as shown by `inbox list`.
     #[arg(value_name = "INBOX", value_parser = parse_inbox)]
     inbox: InboxId,
@@ -49,7 +53,9 @@ impl Noun for InboxVerb {
     fn effect(&self) -> Effect {
         match self {
             Self::List(_) => Effect::Read,
-            Self::Delete(args) => Effect::for_dry_run(args.consent.dry_run),
+            Self::Import(args) | Self::SkipImport(args) | Self::Delete(args) => {
+                Effect::for_dry_run(args.consent.dry_run)
+            }
         }
     }
 
@@ -63,7 +69,11 @@ impl Noun for InboxVerb {
         match self {
             Self::List(read) => print(&list(&connection, read.linearizable)?, options.output)
                 .map(CommandOutput::from),
-            Self::Delete(InboxDeleteArgs { inbox, consent }) => {
+            Self::Import(args) | Self::SkipImport(args) => {
+                let flow = ChangeFlow { options, consent: &args.consent, terminal, out };
+                decide_import(flow, &connection, &args.inbox, matches!(self, Self::Import(_)))
+            }
+            Self::Delete(InboxChangeArgs { inbox, consent }) => {
                 delete(ChangeFlow { options, consent, terminal, out }, &connection, inbox)
             }
         }
@@ -83,6 +93,10 @@ struct InboxRow {
     conversations: u32,
     unsent: u32,
     oldest_unsent_ms: Option<u64>,
+    /// The number of unread mails from before the mailbox was added that can be imported.
+    importable: u32,
+    /// Whether their import was accepted. `None` until the decision.
+    import_accepted: Option<bool>,
 }
 
 #[derive(Debug, Serialize)]
@@ -116,7 +130,16 @@ impl Printable for InboxList {
                 row.oldest_unsent_ms.map(age).unwrap_or_default(),
             ]);
         }
-        format!("{}\n{}", table.text("no inboxes"), self.freshness.footer())
+        let offers =
+            self.inboxes.iter().filter(|it| it.importable > 0 && it.import_accepted.is_none());
+        let offers =
+            offers.map(|it| tr!("inbox-import-offer", inbox = it.id, count = it.importable) + "\n");
+        format!(
+            "{}{}\n{}",
+            table.text("no inboxes"),
+            offers.collect::<String>(),
+            self.freshness.footer()
+        )
     }
 }
 
@@ -132,8 +155,57 @@ fn list(connection: &ClusterConnection, linearizable: bool) -> Result<InboxList,
         conversations: status.conversations,
         unsent: status.unsent,
         oldest_unsent_ms: status.oldest_unsent_ms,
+        importable: status.importable,
+        import_accepted: status.import_accepted,
     });
     Ok(InboxList { inboxes: rows.collect(), freshness })
+}
+
+#[derive(Debug, Serialize)]
+struct ImportPlan {
+    inbox: String,
+    unread: u32,
+    accept: bool,
+}
+
+impl Plan for ImportPlan {
+    fn name(&self) -> String {
+        match self.accept {
+            true => tr!("inbox-import-plan", inbox = self.inbox, count = self.unread),
+            false => tr!("inbox-skip-import-plan", inbox = self.inbox, count = self.unread),
+        }
+    }
+
+    fn text(&self) -> String {
+        let effect = match self.accept {
+            true => tr!("inbox-import-effect"),
+            false => tr!("inbox-skip-import-effect"),
+        };
+        format!("{}\n{}", self.name(), format_outline(&[], &[effect.to_owned()]))
+    }
+
+    fn inspect_command(&self) -> String {
+        "quorumcall inbox list".into()
+    }
+}
+
+fn decide_import(
+    flow: ChangeFlow<'_>,
+    connection: &ClusterConnection,
+    inbox: &InboxId,
+    accept: bool,
+) -> Result<CommandOutput, Failure> {
+    let row = list(connection, true)?.inboxes.into_iter().find(|row| row.id == inbox.as_str());
+    let unread = row.map_or(0, |row| row.importable);
+    let command = ConversationCommand::DecideImport { inbox: inbox.clone(), accept }.into();
+    let preview = Preview::request(connection, [&command]);
+    let planned = PlannedCommand {
+        failed_precondition: preview.and_then(|it| it.rejection_of(0).map(predicted_rejection)),
+        confirmation: Confirmation::YesOrNo(tr!("inbox-import-confirm").into()),
+        needs_reason: false,
+        command,
+    };
+    flow.send(connection, ImportPlan { inbox: inbox.to_string(), unread, accept }, planned)
 }
 
 #[derive(Debug, Serialize)]

@@ -80,9 +80,17 @@ impl ChannelsConfig {
     pub(super) fn routes(&self) -> BTreeSet<(QueueId, Channel)> {
         let offline = self.widget().into_iter().filter_map(|chat| chat.offline.as_ref());
         let chat = self.widget().into_iter().map(|chat| (chat.queue.clone(), Channel::Chat));
+        let rules = self.mailboxes.iter().flat_map(MailboxConfig::routings);
         chat.chain(offline.map(|offline| (offline.queue.clone(), Channel::Email)))
             .chain(self.mailboxes.iter().map(|mailbox| (mailbox.queue.clone(), Channel::Email)))
+            .chain(rules.filter_map(|rule| Some((rule.queue.clone()?, Channel::Email))))
             .chain(self.bots.iter().map(|bot| (bot.queue.clone(), Channel::Message)))
             .collect()
+    }
+
+    /// Returns the skills that the mailboxes' rules require.
+    pub(super) fn skills(&self) -> BTreeSet<String> {
+        let rules = self.mailboxes.iter().flat_map(MailboxConfig::routings);
+        rules.flat_map(|rule| rule.requirements.iter()).map(|it| it.skill.to_string()).collect()
     }
 }

@@ -484,6 +484,7 @@ impl GatewayToml {
             sites: sites.map(|(_, site)| site.clone()).collect(),
             queues: self.queues.values().cloned().collect(),
             routes: channels.routes(),
+            skills: channels.skills(),
             unused_tables: unused.map(|(table, _)| table).collect(),
         })
     }

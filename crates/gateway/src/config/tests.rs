@@ -245,6 +245,10 @@ fn written_channels_run_alone_and_are_validated() {
     let config = load(sample).expect("a configuration");
     assert!(config.http.is_none() && config.channels.chat.is_some());
     assert_eq!(config.references.routes.len(), 3);
+    let rule = "\n[[mailbox.rule]]\nqueue = 'invoices'\nskills = { de = 1 }\n";
+    let references = load(&format!("{sample}{rule}")).expect("a configuration").references;
+    assert!(references.routes.iter().any(|(queue, _)| queue.as_str() == "invoices"));
+    assert!(references.skills.contains("de"));
     for (old, new, expected) in [
         ("name = \"telegram\"", "name = \"support\"", "already named support"),
         ("name = \"support\"", "name = \"web\"", "already named web"),

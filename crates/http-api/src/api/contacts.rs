@@ -6,10 +6,11 @@ use std::ops::Not;
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
-use acd::ids::ContactId;
+use acd::ids::{ContactId, Seq};
 use acd::record::RejectReason;
 use acd::rejection::Rejection;
 use acd::reply::Reply;
+use acd::time::LogTime;
 use axum::extract::{FromRequestParts, State};
 use client::ClientError;
 use hyper::header::{HeaderValue, LOCATION};
@@ -25,7 +26,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tonic::metadata::MetadataMap;
 use upstream::contact::CALLBACK_ATTRIBUTE;
-use upstream::crm::{Crm, EnrichedContact, fingerprint};
+use upstream::crm::{EnrichedContact, fingerprint};
 use upstream::discovery::CALL_TIMEOUT;
 use upstream::numbers::NumberPlan;
 
@@ -176,6 +177,19 @@ struct EnqueueReply {
     replay_age: Option<Duration>,
 }
 
+impl EnqueueReply {
+    /// Reconstructs the reply to the enqueue of a closed contact.
+    fn of_record(record: &stored::ContactRecord) -> Self {
+        let reply = match record.outcome() {
+            stored::Outcome::TurnedAwayClosed => Reply::TurnedAway { why: RejectReason::Closed },
+            stored::Outcome::TurnedAwayFull => Reply::TurnedAway { why: RejectReason::Full },
+            _ => Reply::Enqueued { seq: Seq(record.seq), arrived: LogTime(record.arrived_ms) },
+        };
+        let age = Duration::from_millis(views::now_ms().saturating_sub(record.arrived_ms));
+        Self { reply, replay_age: Some(age) }
+    }
+}
+
 impl NewContact {
     fn enqueue_command(self, contact: &str) -> stored::Enqueue {
         let Self { queue, channel, priority, site, skills, preferred_agent, attributes } = self;
@@ -268,7 +282,7 @@ async fn add_contact(
     Json(new): Json<NewContact>,
 ) -> Result<Response<Body>, Problem> {
     let id = format!("http-{}", context.key.derive(&key));
-    let enqueued = context.enqueue(&state.crm, &id, new).await?;
+    let enqueued = context.enqueue(&state, &id, new).await?;
     let mut response = json_with_status(StatusCode::CREATED, &PutIn::of(&id, &enqueued));
     if let Ok(location) = HeaderValue::try_from(format!("/v1/contacts/{id}")) {
         response.headers_mut().insert(LOCATION, location);
@@ -285,7 +299,7 @@ async fn put_contact(
     ResourceId(id): ResourceId,
     Json(new): Json<NewContact>,
 ) -> Result<Response<Body>, Problem> {
-    let enqueued = context.enqueue(&state.crm, &id, new).await?;
+    let enqueued = context.enqueue(&state, &id, new).await?;
     if enqueued.replay_age.is_some_and(|age| age > RETRY_WINDOW) {
         return Err(Rejection::ContactOver { contact: ContactId::new(&id)? }.into());
     }
@@ -338,9 +352,18 @@ async fn list_records(
 }
 
 impl RequestContext {
-    async fn enqueue(&self, crm: &Crm, id: &str, new: NewContact) -> Result<EnqueueReply, Problem> {
-        let written = new.enqueue_command(id);
+    async fn enqueue(
+        &self,
+        state: &AppState,
+        id: &str,
+        new: NewContact,
+    ) -> Result<EnqueueReply, Problem> {
+        let (crm, written) = (&state.crm, new.enqueue_command(id));
         let new = normalise_numbers(written.clone(), &crm.numbers);
+        if let Some(record) = super::late_retries::find_record(&state.nodes, &new).await {
+            self.check_enqueue_permission().await?;
+            return Ok(EnqueueReply::of_record(&record));
+        }
         let mut enriched = match crm.may_need_lookup(&new.queue) {
             true => {
                 self.check_enqueue_permission().await?;

@@ -12,6 +12,7 @@ mod dashboard;
 mod errors;
 pub(crate) mod events;
 mod incidents;
+mod late_retries;
 mod messages;
 mod open_period;
 mod outbound;

@@ -287,6 +287,13 @@ impl MockNode {
         self.with_state(|seen| seen.closed_contacts.insert(contact.to_owned(), existing));
     }
 
+    /// Simulates a contact of which only its record remains.
+    pub fn keep_record(&self, record: stored::ContactRecord) {
+        let contact = record.contact.clone();
+        let existing = api::GetContactResponse { records: vec![record], ..Default::default() };
+        self.with_state(|seen| seen.closed_contacts.insert(contact, existing));
+    }
+
     /// Simulates a live contact that was enqueued with the command `new`. The mock node then
     /// rejects any different command that reuses the contact's id.
     pub fn set_enqueued(&self, new: stored::Enqueue) {
@@ -499,9 +506,10 @@ impl MockNode {
         let received: api::ConfigureRequest = messages.next().await.expect("a request");
         let change = received.command.and_then(|command| command.command).expect("a change");
         let needed: &[&str] = match change {
-            Change::PutWebhook(_) | Change::DeleteWebhook(_) | Change::PutPrincipal(_) => {
-                &["admin"]
-            }
+            Change::PutWebhook(_)
+            | Change::DeleteWebhook(_)
+            | Change::ReplayWebhook(_)
+            | Change::PutPrincipal(_) => &["admin"],
             Change::CloseQueue(_) | Change::ReopenQueue(_) => &["supervisor", "operator"],
             _ => &["supervisor"],
         };

@@ -135,3 +135,7 @@ webhook-test-in-doubt = whether { $webhook } will be tested
 webhook-test-not-run = { $webhook } was not tested
 webhook-test-not-run-remedy = run a gateway with an [http] section, and grant its principal the gateway role
 webhook-test-passed = { $webhook } accepted the test event
+webhook-rejected = rejected events await a replay
+webhook-replay-confirm = Replay the events?
+webhook-replay-effect = all events since the first rejected one are sent again with their original ids, before new events
+webhook-replay-plan = replay the events of webhook { $webhook }

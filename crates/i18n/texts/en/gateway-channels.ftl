@@ -8,3 +8,4 @@ gateway-check-inbox-ok = signed in as { $address }
 gateway-check-queue-ok = accepts the channel { $channel }
 gateway-check-queue-unsuitable = the queue does not exist or does not accept this channel. Create it, or add "{ $channel }" to its `channels`.
 gateway-check-queues-unknown = the queues were not checked: { $error }
+gateway-check-skill-missing = the skill does not exist. Create it, or remove it from the mailbox's rule.

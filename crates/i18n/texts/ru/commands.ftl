@@ -135,3 +135,7 @@ webhook-test-in-doubt = будет ли проверен { $webhook }
 webhook-test-not-run = { $webhook } не проверен
 webhook-test-not-run-remedy = запустите шлюз с разделом [http] и назначьте его учётной записи роль gateway
 webhook-test-passed = { $webhook } принял тестовое событие
+webhook-rejected = отклонённые события ждут повторной отправки
+webhook-replay-confirm = Отправить события повторно?
+webhook-replay-effect = все события начиная с первого отклонённого будут отправлены снова с теми же идентификаторами, перед новыми
+webhook-replay-plan = повторно отправить события вебхука { $webhook }

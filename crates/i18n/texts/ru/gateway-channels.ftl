@@ -6,3 +6,4 @@ gateway-check-inbox-ok = вход выполнен как { $address }
 gateway-check-queue-ok = принимает канал { $channel }
 gateway-check-queue-unsuitable = очередь не существует или не принимает этот канал. Создайте её или добавьте "{ $channel }" в её `channels`.
 gateway-check-queues-unknown = очереди не проверены: { $error }
+gateway-check-skill-missing = навык не существует. Создайте его или удалите из правила ящика.

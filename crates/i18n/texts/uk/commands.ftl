@@ -135,3 +135,7 @@ webhook-test-in-doubt = чи буде перевірено { $webhook }
 webhook-test-not-run = { $webhook } не перевірено
 webhook-test-not-run-remedy = запустіть шлюз із розділом [http] і надайте його обліковому запису роль gateway
 webhook-test-passed = { $webhook } прийняв тестову подію
+webhook-rejected = відхилені події чекають повторного надсилання
+webhook-replay-confirm = Надіслати події повторно?
+webhook-replay-effect = усі події від першої відхиленої буде надіслано знову з тими самими ідентифікаторами, перед новими
+webhook-replay-plan = повторно надіслати події вебхука { $webhook }

@@ -6,3 +6,4 @@ gateway-check-inbox-ok = вхід виконано як { $address }
 gateway-check-queue-ok = приймає канал { $channel }
 gateway-check-queue-unsuitable = черга не існує або не приймає цей канал. Створіть її або додайте "{ $channel }" до її `channels`.
 gateway-check-queues-unknown = черги не перевірено: { $error }
+gateway-check-skill-missing = навички не існує. Створіть її або вилучіть із правила скриньки.

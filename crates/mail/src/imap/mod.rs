@@ -3,6 +3,7 @@
 //! After the login, responses are read here instead of through `async_imap`'s helpers. Those report
 //! a rejected or interrupted `FETCH` or `SEARCH` as an empty result, which would skip mail.
 
+mod filter;
 mod folders;
 
 use std::io;
@@ -27,12 +28,13 @@ use tokio_rustls::TlsConnector;
 use tokio_rustls::client::TlsStream;
 use upstream::outbound::io_error_text;
 
+use self::filter::ResponseFilter;
 use crate::account::{Account, LoginSecret};
 use crate::config::MailboxConfig;
 use crate::error::{MailError, within};
 use crate::responses::classify_imap;
 
-type ImapStream = Pin<Box<TimeoutReader<TlsStream<TcpStream>>>>;
+type ImapStream = ResponseFilter<Pin<Box<TimeoutReader<TlsStream<TcpStream>>>>>;
 
 /// The time limit of a command, and of the server's silence during an `IDLE` or a download.
 const COMMAND_TIMEOUT: Duration = Duration::from_secs(30);
@@ -392,7 +394,7 @@ async fn connect(config: &MailboxConfig) -> io::Result<Client<ImapStream>> {
     let mut stream =
         TimeoutReader::new(TlsConnector::from(Arc::new(tls)).connect(name, stream).await?);
     stream.set_timeout(Some(COMMAND_TIMEOUT));
-    let mut client = Client::new(Box::pin(stream));
+    let mut client = Client::new(ResponseFilter::new(Box::pin(stream)));
     if !server.uses_starttls {
         check_greeting(client.read_response().await?.as_ref().map(|data| data.parsed()))?;
     }

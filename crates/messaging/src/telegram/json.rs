@@ -5,8 +5,8 @@ use serde_json::Value;
 /// Below the recursion limit of `serde_json`.
 const DEPTH_MAX: usize = 100;
 
-/// Parses JSON, replacing invalid UTF-8, unpaired surrogates and excessive nesting. Returns `null`
-/// for anything else that is invalid.
+/// Parses JSON, replacing invalid UTF-8, unpaired surrogates, unescaped control characters and
+/// excessive nesting. Returns `null` for anything else that is invalid.
 pub(super) fn parse_lossy(body: &[u8]) -> Value {
     serde_json::from_slice(body)
         .or_else(|_| serde_json::from_str(&repair(&String::from_utf8_lossy(body))))
@@ -27,6 +27,7 @@ fn repair(mut rest: &str) -> String {
         let is_kept = depth <= DEPTH_MAX;
         match first {
             '"' => is_in_string = !is_in_string,
+            '\0'..='\x1f' if is_in_string => replacement = Some(" "),
             '[' | '{' if !is_in_string => {
                 depth += 1;
                 replacement = (depth > DEPTH_MAX).then_some("\"…\"");
@@ -40,4 +41,12 @@ fn repair(mut rest: &str) -> String {
         rest = &rest[length..];
     }
     repaired
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn unescaped_control_character_does_not_invalidate_a_batch() {
+        assert_eq!(super::parse_lossy(b"[\"a\x01b\",\n2]"), serde_json::json!(["a b", 2]));
+    }
 }

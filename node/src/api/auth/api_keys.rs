@@ -39,7 +39,10 @@ const AUDIT_RETRY_DELAY: Duration = Duration::from_secs(60);
 
 /// Returns whether an admin's API key may submit this configuration command.
 pub(crate) fn is_allowed_for_api_key(command: &stored::ConfigCommand) -> bool {
-    matches!(command.command, Some(Command::PutWebhook(_) | Command::DeleteWebhook(_)))
+    matches!(
+        command.command,
+        Some(Command::PutWebhook(_) | Command::DeleteWebhook(_) | Command::ReplayWebhook(_))
+    )
 }
 
 pub struct ApiKeys<RT: AsyncRuntime> {

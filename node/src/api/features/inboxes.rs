@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use acd::Centre;
 use acd::ids::ContactId;
-use acd::roles::Role::{Admin, Agent, Operator, Supervisor};
+use acd::roles::Role::{Admin, Agent, Gateway, Operator, Supervisor};
 use openraft_rt::AsyncRuntime;
 use proto::api::v1 as api;
 use proto::api::v1::inboxes_server::{Inboxes, InboxesServer};
@@ -30,7 +30,8 @@ pub(super) const METHODS: &[Method] = &[
     Method::new("/quorumcall.api.v1.Inboxes/Submit", AnyOf(&[Supervisor, Admin, Agent]), Commands)
         .administrative()
         .api_keys(ApiKeyUse::WithQuorum),
-    Method::new("/quorumcall.api.v1.Inboxes/List", AnyOf(&[Operator, Admin]), Denied).read_only(),
+    Method::new("/quorumcall.api.v1.Inboxes/List", AnyOf(&[Operator, Admin, Gateway]), Denied)
+        .read_only(),
 ];
 pub(super) const SECTIONS: &[SessionSection] = &[];
 pub(super) const GAUGES: &[StateGauge] = &[];
@@ -104,6 +105,8 @@ fn statuses(centre: &Centre) -> Vec<api::InboxStatus> {
         holder: inbox.holder.as_ref().map(|holder| holder.as_str().to_owned()),
         leased_until_ms: inbox.leased_until.0,
         used_ms: inbox.used.0,
+        importable: inbox.importable,
+        import_accepted: inbox.import_accepted,
         conversations: conversations.get(&inbox.id).copied().unwrap_or(0),
         unsent: centre.outbox(&inbox.id).count() as u32,
         oldest_unsent_ms: centre.outbox(&inbox.id).next().map(|reply| reply.at.0),

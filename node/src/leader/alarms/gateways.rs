@@ -65,9 +65,15 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
         let missing_since = std::mem::take(&mut monitor.missing_since);
         let mut reports = self.vitals.service_reports.current();
         let mut changed = Vec::new();
+        let derive = |recorded: &GatewayHealth, processes: &[ProcessReport]| {
+            let mut health = derive_health(recorded, processes, now);
+            // Nodes of an earlier release cannot read a later kind.
+            health.services.retain(|service| service.kind.level() <= centre.version());
+            health
+        };
         for recorded in centre.gateways() {
             let key = recorded.key();
-            let health = derive_health(recorded, &reports.remove(&key).unwrap_or_default(), now);
+            let health = derive(recorded, &reports.remove(&key).unwrap_or_default());
             if health.silent_since.is_some() && recorded.silent_since.is_none() {
                 let since = missing_since.get(&key).copied().unwrap_or(monitor.checks);
                 monitor.missing_since.insert(key, since);
@@ -79,7 +85,7 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
         }
         for ((site, principal), processes) in reports {
             if processes.iter().any(|it| !it.has_stopped && it.age < REPORT_INTERVAL) {
-                changed.push(derive_health(&GatewayHealth::new(site, principal), &processes, now));
+                changed.push(derive(&GatewayHealth::new(site, principal), &processes));
             }
         }
         changed.retain(|health| centre.check_gateway(&health.site, &health.principal).is_ok());

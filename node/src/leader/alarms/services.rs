@@ -90,6 +90,15 @@ fn service_alarm(
             (name.to_string(), alarm::inbox_receive_failing(name, why), true)
         }
         ServiceKind::InboxSend => (name.to_string(), alarm::inbox_send_failing(name, why), true),
+        ServiceKind::InboxRouting => {
+            // A long name is truncated.
+            let (inbox, reference) = name.as_str().split_once(':').unwrap_or((name.as_str(), ""));
+            let text = match reference.split_once(':').unwrap_or_default() {
+                ("skill", skill) => alarm::inbox_rule_skill(inbox, skill),
+                (_, queue) => alarm::inbox_rule_queue(inbox, queue),
+            };
+            (inbox.to_owned(), text, false)
+        }
         ServiceKind::PbxFeature => {
             (format!("{name}@{site}"), alarm::pbx_feature_failing(site, name), false)
         }

@@ -38,8 +38,8 @@ pub(super) async fn check(config: &ServicesConfig) -> Vec<Finding> {
         let check = if inbox.is_mailbox { "mailbox" } else { "telegram" };
         findings.push(Finding::new(check, inbox.name, result));
     }
-    match read_routes(config).await {
-        Ok(routes) => findings.extend(routes.into_iter().map(describe_route)),
+    match check_references(config).await {
+        Ok(references) => findings.extend(references),
         Err(error) => {
             let error = error.to_string();
             let detail = tr!("gateway-check-queues-unknown", error = localise_received(&error));
@@ -64,13 +64,14 @@ async fn connect(mut listen: SocketAddr) -> io::Result<TcpStream> {
     timeout(PROBE_TIMEOUT, TcpStream::connect(listen)).await?
 }
 
-async fn read_routes(config: &ServicesConfig) -> Result<Vec<RouteStatus>, GatewayError> {
+async fn check_references(config: &ServicesConfig) -> Result<Vec<Finding>, GatewayError> {
     let identity = gateway::load_identity(&config.identity, config.source)?;
-    config
-        .references
-        .check_routes(&Client::new(&identity, &[], PROBE_TIMEOUT)?)
-        .await
-        .map_err(Into::into)
+    let client = Client::new(&identity, &[], PROBE_TIMEOUT)?;
+    let routes = config.references.check_routes(&client).await?;
+    let skills = config.references.missing_skills(&client).await?.into_iter().map(|skill| {
+        Finding::new("skill", skill, (Status::Failed, tr!("gateway-check-skill-missing")))
+    });
+    Ok(routes.into_iter().map(describe_route).chain(skills).collect())
 }
 
 fn describe_route(RouteStatus { queue, channel, is_accepted }: RouteStatus) -> Finding {

@@ -116,16 +116,25 @@ fn another_site_takes_over_and_survives_new_uids() {
 }
 
 #[test]
-fn mail_before_the_first_successful_login_is_read() {
+fn mail_before_the_first_login_is_read_or_offered_despite_a_stale_rule() {
     run_isolated(async || {
         let centre = MailCentre::start("mail-first-login");
         write_old_mail(&centre);
         centre.write_file("support.password", "wrong");
-        let gateway = centre.start_gateway("kyiv", &MailCentre::mailbox());
+        let rule = "[[mailbox.rule]]\nsubject = 'Meanwhile'\nqueue = 'deleted'\n";
+        let gateway = centre.start_gateway("kyiv", &(MailCentre::mailbox() + rule));
         wait_until("a rejected login", || centre.log(&gateway).find("rejected the login"));
         centre.write("olena", "Meanwhile", "\nHello");
         centre.write_file("support.password", PASSWORD);
         centre.wait_for_message("Meanwhile");
         assert_eq!(subjects(&centre), ["Meanwhile"]);
+
+        let run = |args: &[&str]| centre.fixture.world.must_run(args);
+        wait_until("the offer", || run(&["inbox", "list"]).find("was added: 1."));
+        run(&["inbox", "import", "support", "--yes"]);
+        centre.wait_for_message("long ago");
+        assert_eq!(subjects(&centre), ["Meanwhile", "Old"]);
+        let alarms = || run(&["alarm", "list", "-o", "json"]);
+        wait_until("the rule's alarm", || alarms().find("queue deleted of a rule"));
     });
 }

@@ -11,6 +11,14 @@ import {store} from '../../core/store.js'
 
 /** @typedef {import('../reports/directory.js').Directory} Directory */
 
+const wholeSenderField = () =>
+  field({
+    type: 'checkbox',
+    name: 'whole_sender',
+    label: t('inbox-block-whole-sender'),
+    hint: t('inbox-block-whole-sender-hint'),
+  })
+
 /**
  * @param {string} name The end of the ids of the action's messages.
  * @param {Record<string, unknown>} action The request, which the dialog's fields complete.
@@ -20,14 +28,16 @@ export const confirmAction = (name, action, {subtitle, fields} = {}) =>
   openDialog({
     title: t(`inbox-action-${name}`),
     subtitle,
-    body: [h('p', null, t(`inbox-effect-${name}`)), fields],
+    body: [h('p', null, t(`inbox-effect-${name}`)), fields, name === 'block' && wholeSenderField()],
     submitLabel: t(`inbox-action-${name}`),
     danger: ['close', 'block'].includes(name),
     async onSubmit(form) {
+      const values = new FormData(form)
       await change('POST', '/v1/conversations/actions', {
         action: name,
         ...action,
-        ...Object.fromEntries(new FormData(form)),
+        ...Object.fromEntries(values),
+        ...(values.has('whole_sender') && {whole_sender: true}),
       })
       toast(t(`inbox-done-${name}`))
     },

@@ -2,6 +2,7 @@
 
 mod change;
 mod lookup_secret;
+mod replay;
 mod test_delivery;
 
 use std::io::Write;
@@ -17,6 +18,7 @@ use proto::stored::v1::config_command::{self, PutWebhook};
 use serde::Serialize;
 
 use self::change::{WebhookAddArgs, WebhookRemoveArgs};
+use self::replay::WebhookReplayArgs;
 use self::test_delivery::WebhookTestArgs;
 use crate::connection::ClusterConnection;
 use crate::failure::{CommandOutput, Failure};
@@ -40,6 +42,8 @@ pub enum WebhookVerb {
     List(ReadArgs),
     /// Remove a webhook.
     Remove(WebhookRemoveArgs),
+    /// Send a webhook's events again, from the first rejected one.
+    Replay(WebhookReplayArgs),
     /// Send a test event to a webhook and wait for the response.
     Test(WebhookTestArgs),
     /// Print the secret that signs CRM lookups.
@@ -56,6 +60,7 @@ impl Noun for WebhookVerb {
             Self::List(_) | Self::LookupSecret => Effect::Read,
             Self::Add(args) => Effect::for_dry_run(args.consent.dry_run),
             Self::Remove(args) => Effect::for_dry_run(args.consent.dry_run),
+            Self::Replay(args) => Effect::for_dry_run(args.consent.dry_run),
             Self::Test(_) => Effect::Change,
         }
     }
@@ -76,6 +81,7 @@ impl Noun for WebhookVerb {
                 print(&WebhookList { freshness, webhooks }, options.output).map(CommandOutput::from)
             }
             Self::Remove(args) => change::remove(options, &conversation, args, terminal),
+            Self::Replay(args) => replay::run(options, &conversation, args, terminal),
             Self::Test(args) => test_delivery::run(options, &conversation, args),
             Self::LookupSecret => lookup_secret::run(options, &conversation),
         }
@@ -109,6 +115,8 @@ struct WebhookRow {
     delivered_ms: u64,
     /// The period of events that could not be delivered in time, if there was one recently.
     missed: Option<MissedEventsRow>,
+    /// The time of the first rejected event that can be replayed.
+    rejected_since_ms: Option<u64>,
     #[serde(flatten)]
     now: client::live::Webhook,
 }
@@ -132,6 +140,7 @@ impl WebhookRow {
             config: config.unwrap_or_default().into(),
             sender: sender.filter(|_| now_ms < reserved_ms),
             delivered_ms: progress.upto_ms,
+            rejected_since_ms: progress.rejected.map(|rejected| rejected.from_ms),
             missed: missed
                 .map(|missed| MissedEventsRow { from_ms: missed.from_ms, to_ms: missed.to_ms }),
             now,
@@ -143,6 +152,7 @@ impl WebhookRow {
         match (&self.sender, &self.failure) {
             _ if self.gone => tr!("webhook-gone").into(),
             (None, _) => tr!("webhook-no-gateway").into(),
+            (Some(_), None) if self.rejected_since_ms.is_some() => tr!("webhook-rejected").into(),
             (Some(_), failure) => failure.clone().unwrap_or_default(),
         }
     }

@@ -200,6 +200,7 @@ impl Delivery {
         {
             self.record_missed_range(from_ms, to_ms);
         }
+        self.progress.rejected.take_if(|it| it.to_ms < now.saturating_sub(DELIVERY_TIMEOUT_MS));
         match self.progress.missed {
             Some(missed) if missed.told_ms.is_none() => {
                 let (id, body) = self.missed_notice(missed);
@@ -225,10 +226,15 @@ impl Delivery {
         self.progress.missed = Some(stored::MissedEvents { from_ms, to_ms, told_ms: None });
     }
 
-    /// Records that the event at log time `at_ms` was dropped, and schedules an immediate notice to
-    /// the webhook receiver. Does nothing if `at_ms` is `None`.
-    fn record_missed_event(&mut self, at_ms: Option<u64>) {
-        let Some(at_ms) = at_ms else { return };
+    /// Records that the event at log time `at_ms` was skipped, so that a replay can resume `after`
+    /// its predecessor. Schedules an immediate notice to the receiver.
+    fn record_rejected_event(&mut self, after: api::Token, at_ms: u64) {
+        let api::Token { epoch, index } = after;
+        let new = stored::RejectedEvents { epoch, index, from_ms: at_ms, to_ms: at_ms };
+        let old = self.progress.rejected.unwrap_or(new);
+        let first = std::cmp::min_by_key(old, new, |it| (it.from_ms, it.index));
+        self.progress.rejected =
+            Some(stored::RejectedEvents { to_ms: old.to_ms.max(at_ms), ..first });
         self.record_missed_range(at_ms, at_ms);
         self.next_check = Instant::now();
     }
@@ -271,8 +277,12 @@ impl Delivery {
         match (sent, failure.is_none()) {
             (InFlightMessage::Event(subject), true) => self.lanes.on_accepted(&subject),
             (InFlightMessage::Event(subject), false) => {
-                let missed = self.lanes.refused(&subject, Instant::now());
-                self.record_missed_event(missed);
+                let after = self.lanes.oldest_of(&subject).map(|event| event.after);
+                if let Some((after, at_ms)) =
+                    after.zip(self.lanes.refused(&subject, Instant::now()))
+                {
+                    self.record_rejected_event(after, at_ms);
+                }
             }
             (InFlightMessage::Missed(missed), true) if self.progress.missed == Some(missed) => {
                 let notified_ms = Some(now_ms());

@@ -7,8 +7,8 @@
 //! ```
 //!
 //! A rejected event is retried with exponential backoff, blocking only its own lane. An event that
-//! keeps being rejected while others are accepted is dropped; otherwise it would block its lane for
-//! days, and enough such events would block everything. A receiver that rejects several lanes in a
+//! keeps being rejected while others are accepted is skipped until a replay; otherwise it would block
+//! its lane for days, and enough such events would block everything. A receiver that rejects several lanes in a
 //! row and accepts nothing is considered down. It is then probed with one event at a time, and gets
 //! the rest as soon as it accepts one.
 //!
@@ -183,7 +183,11 @@ impl Lanes {
 
     /// Returns the oldest undelivered event.
     pub fn oldest(&self) -> Option<&PendingEvent> {
-        let (_, subject) = self.order.first_key_value()?;
+        self.oldest_of(self.order.first_key_value()?.1)
+    }
+
+    /// Returns the oldest undelivered event of the contact or agent `subject`.
+    pub fn oldest_of(&self, subject: &str) -> Option<&PendingEvent> {
         self.lanes.get(subject)?.events.front().map(|(_, letter)| letter)
     }
 

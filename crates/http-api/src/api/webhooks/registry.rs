@@ -6,7 +6,7 @@ use client::webhook::{EVENT_TYPES, event_name, new_secret};
 use hyper::{Response, StatusCode};
 use proto::api::v1 as api;
 use proto::stored::v1 as stored;
-use proto::stored::v1::config_command::{Command, DeleteWebhook, PutWebhook};
+use proto::stored::v1::config_command::{Command, DeleteWebhook, PutWebhook, ReplayWebhook};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -57,6 +57,14 @@ struct WebhookRemoval {
     reason: Reason,
 }
 
+/// A request to replay a webhook's rejected events.
+#[derive(Debug, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+struct WebhookReplay {
+    /// Reason for the audit log.
+    reason: Option<String>,
+}
+
 /// A created or updated webhook.
 #[derive(Debug, Serialize, JsonSchema)]
 struct Registered {
@@ -101,6 +109,8 @@ struct Webhook {
     test_failure: Option<String>,
     /// Period whose events could not be delivered in time; null if there was none recently.
     missed: Option<Missed>,
+    /// Time of the first event that the receiver kept rejecting; null if there is none to replay.
+    rejected_since: Option<Time>,
     #[serde(flatten)]
     now: client::live::Webhook,
 }
@@ -161,6 +171,16 @@ pub(crate) fn routes() -> Vec<Route> {
             )
             .with_parameters(&[Parameter::text("reason", "Reason for the audit log.")])
             .with_statuses(&[(204, "Success.")]),
+        Route::post("/v1/webhooks/{webhook}/replay", Access::KeyOrSession, replay_webhook)
+            .calls("Administration/Configure")
+            .with_header(Header::IDEMPOTENCY_KEY)
+            .with_docs(
+                "replayWebhook",
+                "Send a webhook's events again, from the first rejected one",
+                "Requires the admin role. Recorded in the audit log.",
+            )
+            .with_body::<WebhookReplay>()
+            .with_statuses(&[(204, "The replay has started.")]),
         // Browsers may send only `GET` and `POST` to another site's gateway.
         Route::action("/v1/admin/webhooks/{webhook}", put_webhook)
             .calls("Administration/Configure")
@@ -242,6 +262,16 @@ async fn delete_webhook(
     Ok(no_content())
 }
 
+async fn replay_webhook(
+    context: RequestContext,
+    ResourceId(webhook): ResourceId,
+    Change(idempotency, WebhookReplay { reason }): Change<WebhookReplay>,
+) -> Result<Response<Body>, Problem> {
+    let replay = Command::ReplayWebhook(ReplayWebhook { webhook });
+    context.commit(&idempotency, reason, wrap_config_command(replay)).await?;
+    Ok(no_content())
+}
+
 async fn remove_webhook(
     context: RequestContext,
     ResourceId(id): ResourceId,
@@ -299,6 +329,7 @@ fn webhook_view(webhook: &stored::Webhook, now_ms: u64) -> Webhook {
         tested,
         test_failure: progress.test_failure.filter(|_| tested),
         missed: progress.missed.map(Missed::from),
+        rejected_since: progress.rejected.and_then(|it| format_time(it.from_ms)),
         now: webhook.into(),
     }
 }

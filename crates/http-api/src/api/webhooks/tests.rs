@@ -369,7 +369,7 @@ async fn rejected_event_blocks_only_its_contact() {
 }
 
 #[tokio::test]
-async fn permanently_rejected_event_is_missed_and_others_continue() {
+async fn permanently_rejected_event_is_kept_for_replay_and_others_continue() {
     let (mut scene, mut crm) = fixture().await;
     scene.supply_event(1, "a1").await;
     scene.supply_event(2, "a2").await;
@@ -386,7 +386,9 @@ async fn permanently_rejected_event_is_missed_and_others_continue() {
             scene.supply_event(index, "b1").await;
         }
     }
-    scene.wait_for_progress(|reported| reported.missed.is_some()).await;
+    let progress = scene.wait_for_progress(|reported| reported.missed.is_some()).await;
+    let rejected = progress.rejected.expect("the event is kept");
+    assert_eq!((rejected.epoch, rejected.index), (1, 0), "a replay begins before the event");
 }
 
 #[tokio::test]

@@ -420,6 +420,26 @@ async fn retry_gets_first_response_and_late_put_is_rejected() {
 }
 
 #[tokio::test]
+async fn retry_is_recognised_by_the_record_of_its_contact() {
+    let key = "Authorization: Bearer qc_aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa\r\n";
+    let ticket = stored::Attribute { name: "ticket".to_owned(), value: "1".to_owned() };
+    let attributes = stored::Attributes { items: vec![ticket] };
+    let gateway = Gateway::start().await;
+    gateway.node.keep_record(stored::ContactRecord {
+        contact: "t-1".to_owned(),
+        attributes: prost::Message::encode_to_vec(&attributes).into(),
+        ..Default::default()
+    });
+    for (ticket, expected) in [("1", (409, Some("contact-over"))), ("2", (200, None))] {
+        let new =
+            json!({ "queue": "support", "channel": "email", "attributes": { "ticket": ticket } });
+        let answer = gateway.send("PUT /v1/contacts/t-1", key, &new.to_string()).await;
+        let (status, body) = (answer.status, answer.json().await);
+        assert_eq!((status, body["code"].as_str()), expected, "ticket {ticket}");
+    }
+}
+
+#[tokio::test]
 async fn retry_matches_unnormalised_contact_from_earlier_release() {
     let key = "Authorization: Bearer qc_aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa\r\n";
     let from = |number: &str| {

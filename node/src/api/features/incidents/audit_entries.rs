@@ -259,10 +259,10 @@ fn concerns(incident: &Incident, alarm: &AlarmId) -> bool {
 /// reads, credentials and backups.
 fn is_operational_change(command: &Command) -> bool {
     use ClusterCommand::{EndIsland, RaiseVersion, Recovered, TransferLeader};
-    use ConfigCommand::{DeleteWebhook, PutWebhook};
+    use ConfigCommand::{DeleteWebhook, PutWebhook, ReplayWebhook};
     use acd::command::DrillCommand::{Record, SkipScheduled};
     match command {
-        Command::Config(PutWebhook { .. } | DeleteWebhook { .. }) => false,
+        Command::Config(PutWebhook { .. } | DeleteWebhook { .. } | ReplayWebhook { .. }) => false,
         Command::Drill(Record { .. } | SkipScheduled { .. }) => false,
         Command::Config(_)
         | Command::Site(_)

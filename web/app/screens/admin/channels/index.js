@@ -13,6 +13,7 @@ import {CHANNELS_LEVEL, canEdit, findObject, loadConfig, nameIn} from '../config
 import {secretField} from '../secret.js'
 import {callout} from '../section.js'
 import {openChannelEditor} from './editor.js'
+import {importNotice, loadImports} from './imports.js'
 import {healthOf, TYPE_NAMES, TYPES, typeOf} from './model.js'
 
 /** @typedef {import('../config/model.js').Entry} Entry */
@@ -42,6 +43,8 @@ export async function mount({page, signal, user, onLocation}) {
   let overview = await get('/v1/admin/channels')
   /** @type {import('./model.js').Service[] | undefined} */
   let services
+  /** @type {import('./imports.js').MailImport[]} */
+  let imports = []
   /** The latest connection test of each channel. @type {Map<string, {text: string, tone: 'accent' | 'bad'}>} */
   const tests = new Map()
   const isEditable = canEdit(config, user, 'channel')
@@ -131,6 +134,7 @@ export async function mount({page, signal, user, onLocation}) {
     const others = [...new Set(inboxes?.map(({name}) => name))]
     patch(
       page,
+      imports.length > 0 && h('div', {class: 'stack'}, imports.map(importNotice)),
       card(
         {title: t('channels-title'), subtitle: t('channels-about'), class: 'admin-card config-card'},
         rows.length ? h('ul', {class: 'setup-list'}, rows) : emptyState({icon: 'chat', title: t('channels-empty')}),
@@ -152,7 +156,12 @@ export async function mount({page, signal, user, onLocation}) {
 
   async function refresh() {
     try {
-      const [health, latest] = await Promise.all([get('/v1/services'), get('/v1/admin/channels')])
+      const [health, latest, offers] = await Promise.all([
+        get('/v1/services'),
+        get('/v1/admin/channels'),
+        loadImports(),
+      ])
+      imports = offers
       services = health.services
       overview = latest
       return health

@@ -108,6 +108,17 @@ function remove(id) {
   })
 }
 
+/** Resolves to whether the replay was started. @param {string} id */
+const replay = id =>
+  confirmPlan({
+    title: t('admin-replay'),
+    subtitle: id,
+    submitLabel: t('admin-replay'),
+    done: t('admin-replay-started'),
+    plan: async () => planOf(callout(t('admin-replay-effect'))),
+    apply: ({reason}) => change('POST', `/v1/webhooks/${encodeURIComponent(id)}/replay`, {reason}),
+  })
+
 /** @param {string[]} selected */
 function eventChoices(selected) {
   const box = (/** @type {string} */ value, /** @type {string} */ label) =>
@@ -157,6 +168,7 @@ export function openEditor(webhook, {queues, taken, signal, onClose}) {
             {class: 'row row--wrap'},
             action(t('admin-send-test'), false),
             action(t('admin-rotate-secret'), true),
+            webhook.rejected_since && button(t('admin-replay'), {onclick: () => finish(replay(webhook.webhook))}),
           )
         : field({...text, label: t('admin-id'), name: 'id', required: true, hint: t('admin-login-hint')}),
       field({...text, label: t('admin-url'), name: 'url', value: webhook?.url, required: true, maxlength: 1000}),

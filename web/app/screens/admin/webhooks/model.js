@@ -38,6 +38,7 @@ export function deliveryStatus(webhook) {
   if (webhook.gone) return {id: 'gone', tone: 'bad'}
   if (webhook.failure) return {id: 'failing', tone: 'bad', detail: webhook.failure}
   if (!webhook.sent_by) return {id: 'no-gateway', tone: 'warn'}
+  if (webhook.rejected_since) return {id: 'rejected', tone: 'warn'}
   if (!webhook.tested) return {id: 'testing', tone: 'neutral'}
   if (webhook.test_failure) return {id: 'test-failed', tone: 'warn', detail: webhook.test_failure}
   return {id: 'delivering', tone: 'good'}
