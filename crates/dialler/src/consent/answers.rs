@@ -56,20 +56,11 @@ impl AnswerTally {
         self.labels += other.labels;
     }
 
-    /// Returns whether the column has a "yes", or no more texts than answers. Only a clear "yes"
-    /// then permits a call.
-    pub fn is_yes_or_no(&self) -> bool {
-        self.has_yes
-            || self.is_bare_heading
-                && self.answers + self.refusals > 0
-                && self.answers >= self.texts
-    }
-
-    /// Like [`Self::is_yes_or_no`], but counts unknown words such as "valid" as answers. This suits
-    /// an import, whose user can decide on them.
+    /// Returns whether the column has a "yes", or no more texts than answers. Unknown words such as
+    /// "valid" count as answers. Only a clear "yes" then permits a call.
     pub fn may_be_yes_or_no(&self) -> bool {
         let (answers, texts) = (self.answers + self.labels, self.texts - self.labels);
-        Self { answers, texts, ..*self }.is_yes_or_no()
+        self.has_yes || self.is_bare_heading && answers + self.refusals > 0 && answers >= texts
     }
 
     /// Returns whether a `Consent` column has no value at all, as if no customer had ticked its box.

@@ -132,7 +132,7 @@ impl StoredConsent {
 impl StoredColumn {
     /// Returns whether this is a column of yes and no, and `value` is no clear "yes".
     fn lacks_yes(&self, value: &str, check: ImportCheck) -> bool {
-        if !self.answers.is_some_and(|it| it.is_yes_or_no()) {
+        if !self.answers.is_some_and(|it| it.may_be_yes_or_no()) {
             return false;
         }
         let cell = repair(value);

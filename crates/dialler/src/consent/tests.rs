@@ -141,3 +141,13 @@ fn older_import_is_checked_again_for_empty_and_unknown_answers() {
         assert_eq!(values.map(|it| consent.is_refusal(&[it.into()])), expected);
     }
 }
+
+#[test]
+fn stored_answers_in_unknown_words_are_no_consent() {
+    let row = |value: &str| CallListRow { values: vec![value.into()], ..Default::default() };
+    let values = ["udzielona", "cofnięta", "udzielona", ""];
+    for check in [ImportCheck::None, ImportCheck::Refusals] {
+        let consent = StoredConsent::new(&["Consent".into()], check, values.map(row));
+        assert_eq!(values.map(|it| consent.is_refusal(&[it.into()])), [true; 4], "{check:?}");
+    }
+}
