@@ -5,12 +5,12 @@
 //! gaps unless the user has accepted them.
 
 mod contacts;
+mod files;
 mod quality;
 
 use std::collections::BTreeSet;
-use std::ops::RangeInclusive;
 
-use acd::customer_id::{plain, without_fillers};
+use acd::customer_id::{NUMBER_ATTRIBUTES, canonical, is_bare_number};
 use acd::features::conversations::INBOX_ATTRIBUTE;
 use proto::api::v1 as api;
 use schemars::JsonSchema;
@@ -20,6 +20,8 @@ use self::contacts::attribute;
 pub use self::contacts::{
     Assignment, Attribute, CampaignRow, ExportedContact, ExportedLiveContact,
 };
+pub use self::files::ExportedFile;
+use self::files::{FileLocation, stored_attachments};
 pub use self::quality::ExportedComment;
 use crate::message::Message;
 use crate::transcript::Transcript;
@@ -27,8 +29,6 @@ use crate::{Bearer, Client, ClientError, Export, Question};
 
 const PAGE_CONTACTS: u32 = 1_000;
 const PAGE_MESSAGES: u32 = 200;
-/// The length of a phone number that lacks its `+`.
-const NUMBER_DIGITS: RangeInclusive<usize> = 7..=15;
 /// The attribute of a conversation whose sender has only claimed the customer's address.
 const UNVERIFIED_ATTRIBUTE: &str = "unverified";
 
@@ -47,8 +47,10 @@ pub enum ExportGap {
     CampaignRows,
     /// The comments of a pending calibration are hidden from the caller.
     ReviewComments,
-    /// Nothing matches a number without a country code, and the centre has no country to add.
+    /// The customer is a number without a country code, and the centre has no country to add.
     CountryCode,
+    /// The files exceed 200 MiB, or the caller may not read some of them.
+    Files,
 }
 
 impl ExportGap {
@@ -61,6 +63,7 @@ impl ExportGap {
             Self::CampaignRows => "campaign-rows",
             Self::ReviewComments => "review-comments",
             Self::CountryCode => "country-code",
+            Self::Files => "files",
         }
     }
 }
@@ -75,6 +78,8 @@ pub struct Conversations {
     pub live: Vec<ExportedLiveContact>,
     /// The messages of all these contacts.
     pub messages: Vec<Message>,
+    /// The voicemails, screenshots and sent files of these contacts.
+    pub files: Vec<ExportedFile>,
 }
 
 /// All data held on a customer.
@@ -137,7 +142,9 @@ impl CustomerExport {
         let (source, mut export) =
             (Source { client, owner, customer, linearizable }, Self::default());
         export.add_contacts(source).await?;
-        export.add_messages(source).await?;
+        let attachments = export.add_messages(source).await?;
+        let added = export.add_files(source, attachments).await;
+        export.tolerate_outage(added)?;
         let added = export.add_rows_and_scripts(source).await;
         export.tolerate_outage(added)?;
         let added = export.add_quality(source).await;
@@ -198,7 +205,9 @@ impl CustomerExport {
         closed.map(|it| it.contact.clone()).chain(live.map(|it| it.id.clone())).collect()
     }
 
-    async fn add_messages(&mut self, source: Source<'_>) -> Result<(), ClientError> {
+    /// Adds the messages, and returns those of their attachments that the cluster stores.
+    async fn add_messages(&mut self, source: Source<'_>) -> Result<Vec<FileLocation>, ClientError> {
+        let mut attachments = Vec::new();
         for contact in self.conversation_ids() {
             let mut request = api::ListMessagesRequest {
                 contact,
@@ -210,12 +219,13 @@ impl CustomerExport {
                 let page = source.query(request.clone()).await?;
                 self.add_gap_if(page.incomplete, ExportGap::Records);
                 let last_seq = page.messages.last().map(|last| last.seq).filter(|_| page.more);
+                attachments.extend(page.messages.iter().flat_map(stored_attachments));
                 self.own.messages.extend(page.messages.into_iter().map(Message::from));
                 let Some(last_seq) = last_seq else { break };
                 request.after_seq = last_seq;
             }
         }
-        Ok(())
+        Ok(attachments)
     }
 
     async fn add_rows_and_scripts(&mut self, source: Source<'_>) -> Result<(), ClientError> {
@@ -252,16 +262,22 @@ impl CustomerExport {
         }
     }
 
-    /// Keeps an empty export from claiming that no data is held, if only the number's form differs.
+    /// Adds a gap if data may be held under the number's international form. Digits that match data,
+    /// but no call's number, are a customer id.
     async fn check_country_code(&mut self, source: Source<'_>) {
-        let digits = without_fillers(&plain(source.customer));
-        let is_national =
-            NUMBER_DIGITS.contains(&digits.len()) && digits.bytes().all(|it| it.is_ascii_digit());
+        let id = canonical(source.customer);
+        let is_calls_number = |attributes: &[Attribute]| {
+            let mut numbers = NUMBER_ATTRIBUTES.iter().filter_map(|it| attribute(attributes, it));
+            attribute(attributes, INBOX_ATTRIBUTE).is_none()
+                && numbers.any(|it| canonical(it) == id)
+        };
+        let is_number = self.own.contacts.iter().any(|it| is_calls_number(&it.attributes))
+            || self.own.live.iter().any(|it| is_calls_number(&it.attributes));
         let is_empty = self.own.contacts.is_empty()
             && self.own.live.is_empty()
             && self.campaign_rows.is_empty()
             && self.call_transcripts.is_empty();
-        if is_national && is_empty {
+        if is_bare_number(&id) && (is_empty || is_number) {
             // A plan that cannot be read leaves the same doubt as none.
             let response = source.query(api::ListCampaignsRequest::default()).await;
             let has_country = response.is_ok_and(|it| it.number_plan.is_some());
@@ -278,6 +294,7 @@ impl CustomerExport {
         unverified.live = own.live.extract_if(.., |it| is_claimed(&it.attributes)).collect();
         let closed = unverified.contacts.iter().map(|it| &it.contact);
         let ids: BTreeSet<_> = closed.chain(unverified.live.iter().map(|it| &it.id)).collect();
+        unverified.files = own.files.extract_if(.., |it| ids.contains(&it.contact)).collect();
         unverified.messages = own.messages.extract_if(.., |it| ids.contains(&it.contact)).collect();
     }
 }

@@ -11,7 +11,7 @@ use std::net::Ipv4Addr;
 
 use acd::board::Board;
 use acd::config::{NumberPlan, NumberSource};
-use acd::customer_id::{is_withheld, plain, without_fillers};
+use acd::customer_id::{is_bare_number, is_withheld, plain, without_fillers};
 use acd::rejection::Rejection;
 use phonenumber::metadata::DATABASE;
 use phonenumber::{Metadata, Mode, PhoneNumber};
@@ -196,7 +196,12 @@ fn spellings_of(board: &Board, customer: &str) -> Vec<String> {
         add_missing(&mut names, [with_ascii_domain(&full), full]);
         return names;
     }
-    if plans().next().is_none() || !full.strip_prefix('+').is_some_and(is_digits) {
+    let Some(digits) = full.strip_prefix('+').filter(|it| is_digits(it)) else { return names };
+    if plans().next().is_none() {
+        // Caller ids are then stored as the carrier sent them.
+        let national = phonenumber::parse(None, &full).ok().as_ref().map(national_digits);
+        let national = national.filter(|it| is_bare_number(it));
+        add_missing(&mut names, national.into_iter().chain([digits.into(), format!("00{digits}")]));
         return names;
     }
     let mut more = board.names_of(&full);

@@ -195,6 +195,16 @@ fn is_digit_separator(c: char) -> bool {
     is_dash || matches!(c, '(' | ')' | '.' | '/') || is_space(c) || is_invisible(c)
 }
 
+/// The attributes of a call that may hold the customer's telephone number.
+pub const NUMBER_ATTRIBUTES: [&str; 3] = ["from", "to", "callback"];
+
+/// Returns whether `id` may be a public telephone number that lacks its `+`. Without a numbering
+/// plan, the other forms of such a number cannot be derived.
+pub fn is_bare_number(id: &str) -> bool {
+    let digits = without_fillers(&plain(id));
+    (7..=15).contains(&digits.len()) && digits.bytes().all(|byte| byte.is_ascii_digit())
+}
+
 /// Removes the separators from a telephone number. Also removes a bracketed national prefix after
 /// the country code, such as the `(0)` in `+380 (0)44`.
 #[doc(alias = "strip_separators")]

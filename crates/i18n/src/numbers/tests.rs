@@ -142,6 +142,17 @@ fn customers_are_found_under_the_spelling_of_level_4() {
 }
 
 #[test]
+fn international_number_covers_its_national_forms_without_a_plan() {
+    let names = |customer| customer_id_variants(&Centre::new().board(), customer);
+    assert_eq!(
+        names("+380 44 123 45 67"),
+        ["+380441234567", "0441234567", "380441234567", "00380441234567"]
+    );
+    assert!(names("+12025550123").contains(&"2025550123".to_owned()));
+    assert_eq!(names("0441234567"), ["0441234567"]);
+}
+
+#[test]
 fn lookup_omits_other_customers() {
     // Level 4 made a valid North American number of 001 65 6234 5678.
     let hong_kong = NumberPlan { international: "001".into(), ..NumberPlan::new("852") };

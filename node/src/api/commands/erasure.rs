@@ -20,13 +20,15 @@ use std::sync::Arc;
 
 use acd::board::Board;
 use acd::channel::Channel;
-use acd::customer_id::{canonical, is_withheld, plain};
+use acd::customer_id::{NUMBER_ATTRIBUTES, canonical, is_bare_number, is_withheld, plain};
+use acd::features::conversations::INBOX_ATTRIBUTE;
 use acd::features::quality::{Review, ReviewTarget};
 use acd::ids::{ContactId, RequestId};
 use acd::limits::{CUSTOMER_BYTES_MAX, ERASED_CONTACTS_MAX, ERASED_RECORDINGS_MAX};
 use acd::record::{Amended, ContactRecord, Record};
-use acd::text::Label;
+use acd::text::{Attributes, Label};
 use acd::time::{LogTime, Millis};
+use i18n::error_text;
 use i18n::numbers::customer_id_variants;
 use openraft_rt::AsyncRuntime;
 use proto::api::v1 as api;
@@ -42,7 +44,7 @@ use tonic::metadata::MetadataValue;
 use tonic::{Request, Response, Status};
 
 use super::administration::{AdministrationService, NOT_EXECUTED_PREFIX};
-use crate::api::common::audit_reason::{check_reason, with_full_name};
+use crate::api::common::audit_reason::{check_reason, sender_names, with_full_name};
 use crate::api::common::intake::{authenticated_caller, refused};
 use crate::api::common::missing_records::{
     may_be_on_peer, retry_later_response, unreadable_response,
@@ -129,6 +131,8 @@ impl<RT: AsyncRuntime> AdministrationService<RT> {
         let board = self.state.view().centre().board();
         // Earlier releases in a mixed-version cluster match the name as typed or in its plain form.
         let typed = [customer.clone(), plain(&customer).into_owned()];
+        let (general, sites) = board.number_plans();
+        let lacks_country = general.is_none() && sites.is_empty() && is_bare_number(&customer);
         let wanted = customer.clone();
         let (records, recent) = (self.records.clone(), self.state.recent_records());
         let found = RT::spawn_blocking(move || {
@@ -143,6 +147,9 @@ impl<RT: AsyncRuntime> AdministrationService<RT> {
             Ok(found) => found,
             Err(error) => return Ok(unreadable_response(NOT_EXECUTED_PREFIX, &error)),
         };
+        if lacks_country && !found.is_customer_id(&customer) {
+            return Err(errors::invalid_argument(error_text!("erasure-needs-country-code")));
+        }
         check_reason(reason.as_deref(), &Vec::from_iter(spellings.union(&found.identifiers)))?;
         spellings.extend(found.spellings.iter().take(SPELLINGS_MAX).cloned());
         let hashes: Vec<_> = spellings.iter().map(|name| hashed(key, name)).collect();
@@ -279,10 +286,25 @@ struct CustomerReferences {
     spellings: BTreeSet<String>,
     /// The ids and full names in the customer's contacts.
     identifiers: BTreeSet<String>,
+    /// The canonical telephone numbers in the customer's calls.
+    numbers: BTreeSet<String>,
 }
 
 impl CustomerReferences {
+    /// Returns whether contacts have `id`, but no call has it as a telephone number.
+    fn is_customer_id(&self, id: &str) -> bool {
+        !self.identifiers.is_empty() && !self.numbers.contains(&*canonical(id))
+    }
+
+    fn add_numbers(&mut self, attributes: &Attributes) {
+        if attributes.value(INBOX_ATTRIBUTE).is_none() {
+            let numbers = NUMBER_ATTRIBUTES.iter().filter_map(|name| attributes.value(name));
+            self.numbers.extend(numbers.map(|number| canonical(&number).into_owned()));
+        }
+    }
+
     fn add(&mut self, contact: &ContactRecord, names: &[String]) {
+        self.add_numbers(&contact.attributes);
         self.identifiers.extend(with_full_name(contact.customers(), &contact.attributes));
         for written in contact.customers_as_written().iter().filter(|name| !name.is_ascii()) {
             if names.iter().any(|name| *name == canonical(written)) {
@@ -368,9 +390,13 @@ fn collect_customer_references(
             let details = contact.details.as_deref();
             found.recordings.extend(details.and_then(|details| details.recording.clone()));
             found.live.insert(contact.id.clone());
+            found.add_numbers(&contact.attributes);
             found.identifiers.extend(with_full_name(contact.customers(), &contact.attributes));
         }
     }
+    let contacts = found.contacts.keys().chain(&found.live).collect();
+    let names = sender_names(records, recent.iter().map(|logged| &**logged), &contacts)?;
+    found.identifiers.extend(names);
     Ok(found)
 }
 

@@ -89,6 +89,29 @@ async fn reason_that_identifies_the_customer_is_rejected() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn number_needs_its_country_code_and_then_covers_the_national_form() {
+    let centre = TestCentre::open("").await;
+    for (id, item) in [("c-1", ("from", "0441234567")), ("c-2", ("customer", "55512345"))] {
+        let call = stored::Enqueue { attributes: attributes(&[item]), ..call(id, "billing") };
+        retry_until_committed(async || centre.contacts(1, "edge").enqueue(call.clone()).await)
+            .await;
+    }
+    let erase_by = async |customer: &str| {
+        let erase = api::EraseCustomerRequest { customer: customer.into(), ..erasure("ticket 1") };
+        centre.administration(1, ADMIN).erase_customer(erase).await
+    };
+    for national in ["044 123 45 67", "0449999999"] {
+        assert!(invalid(erase_by(national)).await.contains("country code"), "{national}");
+    }
+    for (customer, contact) in [(NUMBER, "c-1"), ("55512345", "c-2")] {
+        retry_until_committed(async || erase_by(customer).await).await;
+        centre.cluster.assert_converged().await;
+        let (view, contact) = (centre.cluster.node(1).state().view(), ContactId::new(contact));
+        assert!(view.centre().erasures().of_contact(&contact.unwrap()).is_some(), "{customer}");
+    }
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn voicemail_from_before_the_erasure_is_discarded() {
     let centre = TestCentre::open("").await;
     let mut queue =
@@ -120,6 +143,44 @@ async fn voicemail_from_before_the_erasure_is_discarded() {
             .voicemail(&ContactId::new(contact).unwrap());
         assert_eq!(audio.is_some(), is_kept, "{contact}");
     }
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn closed_voicemail_plays_on_every_node_until_the_erasure() {
+    let centre = TestCentre::open("").await;
+    let mut queue = QueueConfig::new(QueueId::new("mailbox").unwrap(), label("Mailbox"));
+    queue.channels = Channels::of(&[Channel::Message]);
+    centre.configure(ConfigCommand::PutQueue { config: queue, expected: None }).await;
+    let voicemails = |node, who| VoicemailsClient::with_origin(centre.channel(node, who), origin());
+    let voicemail = api::DeliverVoicemailRequest {
+        contact: "vm-1".into(),
+        queue: "mailbox".into(),
+        attributes: attributes(&[("from", NUMBER)]),
+        wav: wav::encode(&[7; 16_000]).into(),
+        age_ms: 0,
+    };
+    retry_until_committed(async || voicemails(1, "edge").deliver(voicemail.clone()).await).await;
+    let remove =
+        contact_command::Command::Remove(contact_command::Remove { contact: "vm-1".into() });
+    let command = Some(stored::ContactCommand { command: Some(remove) });
+    let reason = Some("duplicate".to_owned());
+    let remove = api::SteerContactRequest { request: Some(request()), reason, command };
+    let close = async || centre.administration(1, "sasha").steer_contact(remove.clone()).await;
+    retry_until_committed(close).await;
+    centre.cluster.assert_converged().await;
+    assert!(centre.cluster.node(1).state().view().centre().assets().is_empty());
+
+    let get = || api::GetVoicemailAudioRequest { contact: "vm-1".into() };
+    for node in 1..=3 {
+        let audio = with_retry(async || voicemails(node, "sasha").get_audio(get()).await).await;
+        assert_eq!(audio.wav, voicemail.wav, "node {node}");
+    }
+    let hidden = voicemails(1, "anna").get_audio(get()).await;
+    assert_eq!(hidden.unwrap_err().code(), tonic::Code::NotFound);
+    erase(&centre).await;
+    centre.cluster.assert_converged().await;
+    let erased = voicemails(1, "sasha").get_audio(get()).await;
+    assert_eq!(erased.unwrap_err().code(), tonic::Code::NotFound);
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
