@@ -23,7 +23,10 @@ impl Connector {
             let client = self.cluster.client.clone();
             self.spawn_request(async move {
                 let principal = check.principal.clone();
-                let decision = timeout(REQUEST_TIMEOUT, client.ask(check)).await.ok()?.ok()?;
+                let Ok(Ok(decision)) = timeout(REQUEST_TIMEOUT, client.ask(check)).await else {
+                    tracing::warn!(principal, "access check failed; the listener stays connected");
+                    return None;
+                };
                 (!decision.is_allowed).then(|| {
                     tracing::info!(principal, "monitoring or playback ended: access was withdrawn");
                     BackgroundResult::ListenerDenied(line)
