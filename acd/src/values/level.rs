@@ -311,3 +311,22 @@ pub const PHONE_ACCESS: u32 = 7;
 /// The feature level from which a recording's pause survives transfers, keypad digits are not
 /// stored in readable form, and a draft's files belong to its conversation.
 pub const CALL_PRIVACY: u32 = 7;
+/// The feature level from which an unserved customer stays listed until served or dismissed.
+pub const UNSERVED_CUSTOMERS: u32 = 7;
+/// The feature level from which callers lost with their PBX are rescued by default, sites with a PBX
+/// have island mode, and an island's late records are merged.
+pub const DEFAULT_RESCUE: u32 = 7;
+/// The feature level from which a customer's message waits until an agent has read it.
+pub const WAITING_MESSAGES: u32 = 7;
+/// The feature level from which a contact's files last as long as its record.
+pub const CONTACT_FILES: u32 = 7;
+/// The feature level from which a block applies to a pair of sender and author, rejected webhook
+/// events can be replayed, a mailbox offers its unread mail for import, and rejected rules raise an
+/// alarm.
+pub const RELIABLE_INTAKE: u32 = 7;
+/// The feature level from which mail threads follow descent, and mailboxes have aliases.
+pub const MAIL_DESCENT: u32 = 7;
+/// The feature level from which each channel has its own service-level target.
+pub const CHANNEL_TARGETS: u32 = 7;
+/// The feature level from which an expired calendar stops campaigns.
+pub const CALENDAR_EXPIRY: u32 = 7;

@@ -54,6 +54,7 @@
     "quorumcall.api.v1.Desktop/Session",
     "quorumcall.api.v1.DoNotCall/Change",
     "quorumcall.api.v1.DoNotCall/Check",
+    "quorumcall.api.v1.DoNotCall/CheckTransfer",
     "quorumcall.api.v1.DoNotCall/ListImports",
     "quorumcall.api.v1.DoNotCall/OptOut",
     "quorumcall.api.v1.DoNotCall/Upload",

@@ -1786,6 +1786,27 @@ pub struct QueueStatus {
     /// The call treatment, without canned replies. Absent if it is the default.
     #[prost(message, optional, tag = "19")]
     pub treatment: ::core::option::Option<super::super::stored::v1::CallTreatment>,
+    /// The service-level threshold of the queue's first channel among voice, callback, chat, message
+    /// and e-mail. Absent if the node runs an earlier release.
+    #[prost(uint64, optional, tag = "260")]
+    pub threshold_ms: ::core::option::Option<u64>,
+    /// The wait that is longest relative to its channel's threshold. Absent if no contact is waiting
+    /// or the node runs an earlier release.
+    #[prost(message, optional, tag = "261")]
+    pub most_urgent: ::core::option::Option<queue_status::UrgentWait>,
+}
+/// Nested message and enum types in `QueueStatus`.
+pub mod queue_status {
+    /// A contact's wait, and the service-level threshold that applies to the contact.
+    #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct UrgentWait {
+        /// The time in the queue.
+        #[prost(uint64, tag = "1")]
+        pub wait_ms: u64,
+        /// The threshold of the contact's channel.
+        #[prost(uint64, tag = "2")]
+        pub threshold_ms: u64,
+    }
 }
 /// An agent.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -4214,8 +4235,8 @@ pub struct ListRecordsRequest {
     /// The cursor from the previous page's `next`.
     #[prost(string, optional, tag = "11")]
     pub after: ::core::option::Option<::prost::alloc::string::String>,
-    /// Only identifiable customers who have not been answered since and have no live contact. Returns
-    /// each customer's last matching contact. A contact that was answered matches only if it was cut off.
+    /// Only unserved customers: identifiable, not served since, not dismissed, and without a live contact. Returns
+    /// each customer's last matching contact. With `live`, also returns their stranded contacts.
     #[prost(bool, tag = "12")]
     pub unreached: bool,
     /// Only contacts counted in this report metric. `queue`, `agent` and `site` then select the
@@ -8757,6 +8778,23 @@ pub struct OptOutRequest {
     #[prost(string, tag = "1")]
     pub number: ::prost::alloc::string::String,
 }
+/// A transfer that a connector is about to dial.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct CheckTransferRequest {
+    /// The number, as the flow has it.
+    #[prost(string, tag = "1")]
+    pub number: ::prost::alloc::string::String,
+    /// The id of the site whose numbering plan applies.
+    #[prost(string, tag = "2")]
+    pub site: ::prost::alloc::string::String,
+}
+/// The outbound gate's decision.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct CheckTransferResponse {
+    /// The rejection's code, such as `premium-number`. Absent if the number may be dialled.
+    #[prost(string, optional, tag = "1")]
+    pub rejection: ::core::option::Option<::prost::alloc::string::String>,
+}
 /// Generated client implementations.
 pub mod do_not_call_client {
     #![allow(
@@ -8893,6 +8931,18 @@ pub mod do_not_call_client {
             let request = crate::rpc::encode_request(request.into_request());
             crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
+        /// Applies the outbound gate to an IVR flow's transfer. Sent by connectors, and also served without a quorum. Since feature level 7.
+        pub async fn check_transfer(
+            &mut self,
+            request: impl tonic::IntoRequest<super::CheckTransferRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::CheckTransferResponse>,
+            tonic::Status,
+        > {
+            let path = "/quorumcall.api.v1.DoNotCall/CheckTransfer";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
+        }
     }
 }
 /// Generated server implementations.
@@ -8943,6 +8993,14 @@ pub mod do_not_call_server {
             &self,
             request: tonic::Request<super::OptOutRequest>,
         ) -> std::result::Result<tonic::Response<super::Answer>, tonic::Status>;
+        /// Applies the outbound gate to an IVR flow's transfer. Sent by connectors, and also served without a quorum. Since feature level 7.
+        async fn check_transfer(
+            &self,
+            request: tonic::Request<super::CheckTransferRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::CheckTransferResponse>,
+            tonic::Status,
+        >;
     }
     /// Manages the numbers that no campaign, program or agent may call. Single numbers may be in national format, with separators.
     #[derive(Debug)]
@@ -9026,6 +9084,7 @@ pub mod do_not_call_server {
                 "/quorumcall.api.v1.DoNotCall/Check" => crate::rpc::dispatch!(self, <T as DoNotCall>::check, req),
                 "/quorumcall.api.v1.DoNotCall/ListImports" => crate::rpc::dispatch!(self, <T as DoNotCall>::list_imports, req),
                 "/quorumcall.api.v1.DoNotCall/OptOut" => crate::rpc::dispatch!(self, <T as DoNotCall>::opt_out, req),
+                "/quorumcall.api.v1.DoNotCall/CheckTransfer" => crate::rpc::dispatch!(self, <T as DoNotCall>::check_transfer, req),
                 _ => {
                     Box::pin(async move {
                         let mut response = http::Response::new(
@@ -11001,6 +11060,12 @@ pub struct InboxStatus {
     /// The time of the oldest reply in the outbox.
     #[prost(uint64, optional, tag = "8")]
     pub oldest_unsent_ms: ::core::option::Option<u64>,
+    /// The number of unread mails from before the mailbox was added that can be imported.
+    #[prost(uint32, tag = "9")]
+    pub importable: u32,
+    /// Whether an administrator accepted their import. Absent until the decision.
+    #[prost(bool, optional, tag = "10")]
+    pub import_accepted: ::core::option::Option<bool>,
 }
 /// Generated client implementations.
 pub mod inboxes_client {
@@ -13232,6 +13297,9 @@ pub struct RecordedMessage {
     /// Whether the message was set aside, and has been released.
     #[prost(bool, tag = "10")]
     pub released: bool,
+    /// Present for an e-mail that can be answered. Only `List` and `ListEarlier` set it. Since release 0.2.0.
+    #[prost(message, optional, tag = "250")]
+    pub mail: ::core::option::Option<MailPosition>,
 }
 /// Nested message and enum types in `RecordedMessage`.
 pub mod recorded_message {
@@ -13299,6 +13367,28 @@ pub struct ListMessagesRequest {
     #[prost(bool, tag = "4")]
     pub linearizable: bool,
 }
+/// An e-mail's position in its thread, which follows from the mails before it.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct MailPosition {
+    /// The recipient of a reply to the mail.
+    #[prost(string, tag = "1")]
+    pub reply_to: ::prost::alloc::string::String,
+    /// The further recipients of a reply to all, without the mailbox and its aliases.
+    #[prost(string, repeated, tag = "2")]
+    pub reply_all_cc: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// Whether the mail is a forward, or descends from one.
+    #[prost(bool, tag = "3")]
+    pub is_side: bool,
+    /// Whether the mail was received from an address that had not taken part in the thread.
+    #[prost(bool, tag = "4")]
+    pub is_unverified: bool,
+    /// Whether the mail is from or to the customer, outside side conversations. A reply answers the last such mail by default.
+    #[prost(bool, tag = "5")]
+    pub is_default_parent: bool,
+    /// Whether the mail was received, and the customer wrote or got it. A forward includes such mails by default.
+    #[prost(bool, tag = "6")]
+    pub is_customer_mail: bool,
+}
 /// A page of a contact's messages.
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct ListMessagesResponse {
@@ -13325,6 +13415,25 @@ pub struct AgentConversations {
     /// `agent_typing_until_ms`. A consultation contributes the conversation that it is about.
     #[prost(message, repeated, tag = "1")]
     pub conversations: ::prost::alloc::vec::Vec<super::super::stored::v1::Conversation>,
+    /// The chats whose next reply is also e-mailed to the visitor's `claimed_email`.
+    #[prost(string, repeated, tag = "2")]
+    pub mailed_contacts: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// The conversations that a supervisor took from the agent, who is still in their wrap-up.
+    #[prost(message, repeated, tag = "3")]
+    pub reassignments: ::prost::alloc::vec::Vec<agent_conversations::Reassignment>,
+}
+/// Nested message and enum types in `AgentConversations`.
+pub mod agent_conversations {
+    /// A conversation that a supervisor reassigned or took over.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct Reassignment {
+        /// The contact.
+        #[prost(string, tag = "1")]
+        pub contact: ::prost::alloc::string::String,
+        /// The supervisor's display name, or else their id.
+        #[prost(string, tag = "2")]
+        pub supervisor: ::prost::alloc::string::String,
+    }
 }
 /// A request for a thread's messages.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -13620,9 +13729,12 @@ pub struct UploadScreenshotRequest {
     #[prost(bytes = "bytes", tag = "3")]
     pub content: ::prost::bytes::Bytes,
 }
-/// A request for a chat visitor's image.
+/// A request for a chat visitor's image, or for a file that an agent sent.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct GetScreenshotRequest {
+    /// The attachment's index in the message, from 0.
+    #[prost(uint32, tag = "230")]
+    pub attachment: u32,
     /// The contact.
     #[prost(string, tag = "1")]
     pub contact: ::prost::alloc::string::String,
@@ -13965,7 +14077,8 @@ pub mod messages_client {
             let request = crate::rpc::encode_request(request.into_request());
             crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
-        /// Returns a chat visitor's image to a caller who may list the contact's messages. Since feature level 6.
+        /// Returns a chat visitor's image, or a file that an agent sent, to a caller who may list the contact's messages. Since
+        /// feature level 6. Files last as long as the contact's record from level 7.
         pub async fn get_screenshot(
             &mut self,
             request: impl tonic::IntoRequest<super::GetScreenshotRequest>,
@@ -14090,7 +14203,8 @@ pub mod messages_server {
             tonic::Response<super::super::super::stored::v1::Asset>,
             tonic::Status,
         >;
-        /// Returns a chat visitor's image to a caller who may list the contact's messages. Since feature level 6.
+        /// Returns a chat visitor's image, or a file that an agent sent, to a caller who may list the contact's messages. Since
+        /// feature level 6. Files last as long as the contact's record from level 7.
         async fn get_screenshot(
             &self,
             request: tonic::Request<super::GetScreenshotRequest>,
@@ -17452,6 +17566,9 @@ pub mod card {
         /// The number of messages, which `Messages.List` returns.
         #[prost(uint32, tag = "10")]
         pub messages: u32,
+        /// Whether the contact is a voicemail, which `Voicemails.GetAudio` returns.
+        #[prost(bool, tag = "230")]
+        pub is_voicemail: bool,
     }
     /// Why a contact was routed to an agent.
     #[derive(
@@ -17680,9 +17797,12 @@ pub mod own_queues {
         /// The queue's name and backlog.
         #[prost(message, optional, tag = "1")]
         pub status: ::core::option::Option<super::targets::Queue>,
-        /// The answer time of the queue's service level target.
+        /// The service-level threshold of the most urgent waiting contact, or else of the queue.
         #[prost(uint64, tag = "2")]
         pub target_ms: u64,
+        /// The wait that is longest relative to its channel's threshold. Absent if no contact is waiting.
+        #[prost(uint64, optional, tag = "260")]
+        pub urgent_wait_ms: ::core::option::Option<u64>,
     }
 }
 /// A search for closed contacts.
@@ -19319,7 +19439,8 @@ pub mod voicemails_client {
             let request = crate::rpc::encode_request(request.into_request());
             crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
-        /// Returns the audio of a live contact, to its agent or to a listener. The read is audited.
+        /// Returns the audio to a caller who may list the contact's messages, or to a listener. The read is audited. Below feature
+        /// level 7, the audio is deleted when the contact closes.
         pub async fn get_audio(
             &mut self,
             request: impl tonic::IntoRequest<super::GetVoicemailAudioRequest>,
@@ -19350,7 +19471,8 @@ pub mod voicemails_server {
             &self,
             request: tonic::Request<super::DeliverVoicemailRequest>,
         ) -> std::result::Result<tonic::Response<super::Answer>, tonic::Status>;
-        /// Returns the audio of a live contact, to its agent or to a listener. The read is audited.
+        /// Returns the audio to a caller who may list the contact's messages, or to a listener. The read is audited. Below feature
+        /// level 7, the audio is deleted when the contact closes.
         async fn get_audio(
             &self,
             request: tonic::Request<super::GetVoicemailAudioRequest>,

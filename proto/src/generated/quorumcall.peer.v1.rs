@@ -389,6 +389,9 @@ pub struct ProbeResponse {
     /// Whether the node's recordings volume is full, or forecast to be full within days.
     #[prost(bool, tag = "62")]
     pub has_filling_recordings_volume: bool,
+    /// Whether the contacts' files take most of their disk budget on the node.
+    #[prost(bool, tag = "230")]
+    pub has_filling_file_budget: bool,
     /// Whether the node detected a disk rollback at a start within the last few minutes.
     #[prost(bool, tag = "16")]
     pub went_back: bool,

@@ -831,6 +831,15 @@ pub struct QueueOptions {
     /// Whether agents can pick waiting conversations, and take their colleagues' pending and closed ones. Since feature level 6.
     #[prost(bool, tag = "6")]
     pub pick: bool,
+    /// The service-level threshold of chats. If absent, that of the queue's target. Since feature level 7.
+    #[prost(uint64, optional, tag = "260")]
+    pub chat_threshold_ms: ::core::option::Option<u64>,
+    /// The service-level threshold of e-mails. If absent, 24 hours by default. Since feature level 7.
+    #[prost(uint64, optional, tag = "261")]
+    pub email_threshold_ms: ::core::option::Option<u64>,
+    /// The service-level threshold of messages and voicemail. If absent, 4 hours by default. Since feature level 7.
+    #[prost(uint64, optional, tag = "262")]
+    pub message_threshold_ms: ::core::option::Option<u64>,
 }
 /// A queue's treatment of waiting callers, and its canned replies, since feature level 5.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -1101,10 +1110,13 @@ pub struct SiteOptions {
     /// The cost of an agent's hour, in hundredths of the centre's currency. Since feature level 5.
     #[prost(uint32, optional, tag = "3")]
     pub hourly_rate_cents: ::core::option::Option<u32>,
-    /// How long callers of the lost site wait for a rescue callback. If absent, an operator starts the rescue. Since
-    /// feature level 5.
+    /// How long interrupted callers wait for a rescue callback. Since feature level 5. If absent, the delay depends on
+    /// the failure; below feature level 7, an operator starts the rescue.
     #[prost(uint64, optional, tag = "4")]
     pub rescue_after_ms: ::core::option::Option<u64>,
+    /// Whether only an operator starts a rescue. Overrides `rescue_after_ms`. Since feature level 7.
+    #[prost(bool, tag = "5")]
+    pub never_rescues: bool,
 }
 /// A numbering plan, used to normalise customers' telephone numbers to international form.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -1672,6 +1684,25 @@ pub struct WebhookProgress {
     /// Recently dropped events, if any.
     #[prost(message, optional, tag = "9")]
     pub missed: ::core::option::Option<MissedEvents>,
+    /// The events that the receiver kept rejecting, while they can be replayed. Since feature level 7.
+    #[prost(message, optional, tag = "10")]
+    pub rejected: ::core::option::Option<RejectedEvents>,
+}
+/// The period of the events that were skipped because the receiver kept rejecting them.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct RejectedEvents {
+    /// The cluster epoch that `index` belongs to.
+    #[prost(uint64, tag = "1")]
+    pub epoch: u64,
+    /// The log index just before the first event.
+    #[prost(uint64, tag = "2")]
+    pub index: u64,
+    /// Log time of the first event.
+    #[prost(uint64, tag = "3")]
+    pub from_ms: u64,
+    /// Log time of the last event.
+    #[prost(uint64, tag = "4")]
+    pub to_ms: u64,
 }
 /// Events that could not be delivered in time.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
@@ -2560,6 +2591,9 @@ pub struct MailboxChannel {
     /// The folder for copies of replies. Empty for no copies; absent for the server's Sent folder.
     #[prost(string, optional, tag = "10")]
     pub sent_folder: ::core::option::Option<::prost::alloc::string::String>,
+    /// Further addresses that reach the mailbox, at most 50. Since feature level 7.
+    #[prost(string, repeated, tag = "250")]
+    pub aliases: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
 /// A Telegram bot. Its secret is the token.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -3913,7 +3947,7 @@ pub struct ConfigCommand {
     /// Required.
     #[prost(
         oneof = "config_command::Command",
-        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20, 21, 22, 23, 24, 25, 26, 27, 28, 29, 30, 31, 43, 44"
+        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20, 21, 22, 23, 24, 25, 45, 26, 27, 28, 29, 30, 31, 43, 44"
     )]
     pub command: ::core::option::Option<config_command::Command>,
 }
@@ -4006,6 +4040,13 @@ pub mod config_command {
         /// The expected revision, or 0 if the object must not exist yet. If absent, the revision is not checked.
         #[prost(uint64, optional, tag = "3")]
         pub expected: ::core::option::Option<u64>,
+    }
+    /// Resumes a webhook's delivery at its first rejected event. Since feature level 7.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct ReplayWebhook {
+        /// The webhook.
+        #[prost(string, tag = "1")]
+        pub webhook: ::prost::alloc::string::String,
     }
     /// Deletes a webhook. Since feature level 3.
     #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -4401,6 +4442,8 @@ pub mod config_command {
         DeleteWebhook(DeleteWebhook),
         #[prost(message, tag = "25")]
         ReportWebhook(ReportWebhook),
+        #[prost(message, tag = "45")]
+        ReplayWebhook(ReplayWebhook),
         #[prost(message, tag = "26")]
         PutCard(PutCard),
         #[prost(message, tag = "27")]
@@ -4622,6 +4665,9 @@ pub struct RecoveryNotes {
     /// Whether the history shows that the rescued customer's own site served them too.
     #[prost(bool, tag = "8")]
     pub is_double_call: bool,
+    /// When the connector confirmed that its PBX had lost the call. Since feature level 7.
+    #[prost(uint64, optional, tag = "9")]
+    pub confirmed_lost_ms: ::core::option::Option<u64>,
 }
 /// The continuity state of one call or chat.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -4650,7 +4696,7 @@ pub enum CallerState {
     Unspecified = 0,
     /// The caller is in an IVR flow or a greeting. Valid for 150 s, so repeat it every minute and after reattaching.
     Present = 1,
-    /// The caller has left the flow or the greeting normally.
+    /// The caller has left the flow or the greeting. From feature level 7, the attribute `left_flow` lists them as unserved.
     Left = 2,
     /// The call was lost with its PBX.
     Interrupted = 3,
@@ -4698,7 +4744,7 @@ pub struct ContactCommand {
     /// Required.
     #[prost(
         oneof = "contact_command::Command",
-        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 31, 37, 38, 39, 40, 41, 42, 45, 46, 47, 48, 49"
+        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 31, 37, 38, 39, 40, 41, 42, 45, 46, 47, 48, 49, 200"
     )]
     pub command: ::core::option::Option<contact_command::Command>,
 }
@@ -4850,6 +4896,16 @@ pub mod contact_command {
         /// The target queue.
         #[prost(string, tag = "2")]
         pub to: ::prost::alloc::string::String,
+    }
+    /// Dismisses closed contacts from the unserved customers. Sent by a supervisor. Since feature level 7.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct Dismiss {
+        /// A queue that all the contacts visited, within the sender's scope. It may have been deleted.
+        #[prost(string, tag = "1")]
+        pub queue: ::prost::alloc::string::String,
+        /// The contacts, 1-500.
+        #[prost(string, repeated, tag = "2")]
+        pub contacts: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
     }
     /// Removes a contact that no agent will take. Sent by a supervisor.
     #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -5101,6 +5157,8 @@ pub mod contact_command {
         LeaveQueue(LeaveQueue),
         #[prost(message, tag = "49")]
         FinishFlow(FinishFlow),
+        #[prost(message, tag = "200")]
+        Dismiss(Dismiss),
     }
 }
 /// Enqueues a contact.
@@ -9439,7 +9497,7 @@ pub struct ConversationCommand {
     /// Required.
     #[prost(
         oneof = "conversation_command::Command",
-        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20, 21, 22, 23, 24, 25"
+        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 240, 241, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20, 21, 22, 23, 24, 250, 25"
     )]
     pub command: ::core::option::Option<conversation_command::Command>,
 }
@@ -9694,6 +9752,29 @@ pub mod conversation_command {
         /// A live, pending or recently closed conversation.
         #[prost(string, tag = "1")]
         pub contact: ::prost::alloc::string::String,
+        /// Whether to block an e-mail's `From` address for all authors, as feature level 6 always does. Since feature level 7.
+        #[prost(bool, tag = "2")]
+        pub whole_sender: bool,
+    }
+    /// Reports the unread mail from before a mailbox was added. Since feature level 7.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct OfferImport {
+        /// The mailbox.
+        #[prost(string, tag = "1")]
+        pub inbox: ::prost::alloc::string::String,
+        /// The number of mails. 0 ends the offer.
+        #[prost(uint32, tag = "2")]
+        pub unread: u32,
+    }
+    /// Accepts or declines a mailbox's offer to import unread mail. Administrative. Since feature level 7.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct DecideImport {
+        /// The mailbox.
+        #[prost(string, tag = "1")]
+        pub inbox: ::prost::alloc::string::String,
+        /// Whether to import the mail.
+        #[prost(bool, tag = "2")]
+        pub accept: bool,
     }
     /// Ends a sender's block. Administrative. Since feature level 6.
     #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -9721,6 +9802,16 @@ pub mod conversation_command {
         /// A valid number or address, or the id of a customer whom the agent can find. Required, but omitted from the audit log.
         #[prost(string, optional, tag = "2")]
         pub customer: ::core::option::Option<::prost::alloc::string::String>,
+    }
+    /// Makes another address the customer of the calling agent's e-mail. Administrative. Since feature level 7.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct ChangeCustomer {
+        /// The contact.
+        #[prost(string, tag = "1")]
+        pub contact: ::prost::alloc::string::String,
+        /// The customer's address. Required, but omitted from the audit log.
+        #[prost(string, optional, tag = "2")]
+        pub address: ::core::option::Option<::prost::alloc::string::String>,
     }
     /// Removes a link between customer ids. Administrative. Since feature level 6.
     #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -9763,6 +9854,10 @@ pub mod conversation_command {
         MarkRead(MarkRead),
         #[prost(message, tag = "10")]
         DeleteInbox(DeleteInbox),
+        #[prost(message, tag = "240")]
+        OfferImport(OfferImport),
+        #[prost(message, tag = "241")]
+        DecideImport(DecideImport),
         #[prost(message, tag = "11")]
         Release(Release),
         #[prost(message, tag = "12")]
@@ -9791,6 +9886,8 @@ pub mod conversation_command {
         LinkCustomer(LinkCustomer),
         #[prost(message, tag = "24")]
         UnlinkCustomer(UnlinkCustomer),
+        #[prost(message, tag = "250")]
+        ChangeCustomer(ChangeCustomer),
         #[prost(message, tag = "25")]
         KeepDraftFile(KeepDraftFile),
     }
@@ -9876,7 +9973,7 @@ pub struct MessageContent {
     #[prost(string, tag = "5")]
     pub message_id: ::prost::alloc::string::String,
     /// The Message-IDs in the References header, oldest first. In an agent's forward: the forwarded messages, at most 10, each
-    /// as its contact and sequence number, separated by a space.
+    /// as its contact and sequence number, separated by a space. In an agent's reply: the mail that it answers, in that form.
     #[prost(string, repeated, tag = "6")]
     pub references: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
     /// Whether the original has an HTML version.
@@ -9908,7 +10005,7 @@ pub struct MessageContent {
     /// The From address of a received e-mail. This and the following fields exist since feature level 6.
     #[prost(string, tag = "15")]
     pub from: ::prost::alloc::string::String,
-    /// The To addresses of an e-mail. A reply without any goes to the participant who wrote last.
+    /// The To addresses of an e-mail. A reply without any goes to the customer.
     #[prost(string, repeated, tag = "16")]
     pub to: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
     /// The Cc addresses. A reply has at most 20 recipients in all.
@@ -9921,7 +10018,7 @@ pub struct MessageContent {
     /// Whether the message is an internal note. Set by the cluster.
     #[prost(bool, tag = "19")]
     pub is_note: bool,
-    /// The address of the mailbox that received the e-mail.
+    /// The address or alias at which the mailbox received the e-mail.
     #[prost(string, tag = "20")]
     pub own_address: ::prost::alloc::string::String,
 }
@@ -10053,6 +10150,12 @@ pub struct Inbox {
     /// Whether a gateway has read an e-mail from the inbox. Since feature level 6.
     #[prost(bool, tag = "7")]
     pub is_mailbox: bool,
+    /// The number of unread mails from before the mailbox was added that can be imported. Since feature level 7.
+    #[prost(uint32, tag = "240")]
+    pub importable: u32,
+    /// Whether an administrator accepted their import. Absent until the decision. Since feature level 7.
+    #[prost(bool, optional, tag = "241")]
+    pub import_accepted: ::core::option::Option<bool>,
 }
 /// The conversation of a live contact.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -10135,6 +10238,15 @@ pub struct Conversation {
     /// The latest files that agents have uploaded for replies, oldest first. Since feature level 7.
     #[prost(message, repeated, tag = "26")]
     pub draft_files: ::prost::alloc::vec::Vec<Asset>,
+    /// Whether the visitor ended the chat while it waited. Its agent can still reply. Since feature level 7.
+    #[prost(bool, tag = "27")]
+    pub ended_waiting: bool,
+    /// The supervisor who last took the conversation from an agent. Since feature level 7.
+    #[prost(string, optional, tag = "28")]
+    pub reassigned_by: ::core::option::Option<::prost::alloc::string::String>,
+    /// The offer token of that agent, or 0. Since feature level 7.
+    #[prost(uint64, tag = "29")]
+    pub reassigned_token: u64,
 }
 /// A reference to a reply that awaits delivery.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -10289,6 +10401,10 @@ pub struct BlockedSender {
     /// When the sender was blocked.
     #[prost(uint64, tag = "4")]
     pub since_ms: u64,
+    /// The canonical address from which the customer wrote. If absent, the block also covers all mail that `customer` sends
+    /// for other authors. Since feature level 7.
+    #[prost(string, optional, tag = "5")]
+    pub sender: ::core::option::Option<::prost::alloc::string::String>,
 }
 /// Two ids of one customer. Since feature level 6.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -12081,6 +12197,8 @@ pub enum ServiceKind {
     SentFolder = 9,
     /// An optional part of the PBX that the configuration needs.
     PbxFeature = 10,
+    /// A queue or skill of a mailbox's rule, named `INBOX:queue:ID` or `INBOX:skill:ID`. Since feature level 7.
+    InboxRouting = 11,
 }
 impl ServiceKind {
     /// String value of the enum field names used in the ProtoBuf definition.
@@ -12100,6 +12218,7 @@ impl ServiceKind {
             Self::RecordingFiles => "SERVICE_KIND_RECORDING_FILES",
             Self::SentFolder => "SERVICE_KIND_SENT_FOLDER",
             Self::PbxFeature => "SERVICE_KIND_PBX_FEATURE",
+            Self::InboxRouting => "SERVICE_KIND_INBOX_ROUTING",
         }
     }
     /// Creates an enum from field names used in the ProtoBuf definition.
@@ -12116,6 +12235,7 @@ impl ServiceKind {
             "SERVICE_KIND_RECORDING_FILES" => Some(Self::RecordingFiles),
             "SERVICE_KIND_SENT_FOLDER" => Some(Self::SentFolder),
             "SERVICE_KIND_PBX_FEATURE" => Some(Self::PbxFeature),
+            "SERVICE_KIND_INBOX_ROUTING" => Some(Self::InboxRouting),
             _ => None,
         }
     }
@@ -13166,6 +13286,22 @@ pub struct Entry {
     #[prost(bytes = "bytes", repeated, tag = "3")]
     pub submissions: ::prost::alloc::vec::Vec<::prost::bytes::Bytes>,
 }
+/// A record that keeps an asset for as long as a contact's record: a voicemail, a screenshot or a file that an agent sent.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ContactFile {
+    /// The contact.
+    #[prost(string, tag = "1")]
+    pub contact: ::prost::alloc::string::String,
+    /// Required.
+    #[prost(message, optional, tag = "2")]
+    pub asset: ::core::option::Option<Asset>,
+    /// An encoded Attributes message with the customer's identifiers, each as a `customer` attribute.
+    #[prost(bytes = "bytes", tag = "3")]
+    pub about: ::prost::bytes::Bytes,
+    /// Whether the file is the contact's voicemail. Otherwise a message names it.
+    #[prost(bool, tag = "4")]
+    pub is_voicemail: bool,
+}
 /// The prefix common to all record versions, used to check whether the rest can be decoded.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct RecordVersion {
@@ -13180,7 +13316,7 @@ pub struct Record {
     #[prost(uint32, tag = "1")]
     pub format_version: u32,
     /// Required.
-    #[prost(oneof = "record::Record", tags = "2, 3, 4, 5, 6, 7, 8, 9")]
+    #[prost(oneof = "record::Record", tags = "2, 3, 4, 5, 6, 7, 8, 9, 230")]
     pub record: ::core::option::Option<record::Record>,
 }
 /// Nested message and enum types in `Record`.
@@ -13212,6 +13348,9 @@ pub mod record {
         /// Comments on a quality review. Since feature level 5.
         #[prost(message, tag = "9")]
         ReviewComments(super::ReviewComments),
+        /// A file of a contact. Since feature level 7.
+        #[prost(message, tag = "230")]
+        File(super::ContactFile),
     }
 }
 /// Contact data stored outside the contact's record: later updates, and the earlier chunks of a long history.
@@ -13221,7 +13360,7 @@ pub struct Amendment {
     #[prost(string, tag = "1")]
     pub contact: ::prost::alloc::string::String,
     /// Required.
-    #[prost(oneof = "amendment::What", tags = "2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12")]
+    #[prost(oneof = "amendment::What", tags = "2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 200")]
     pub what: ::core::option::Option<amendment::What>,
 }
 /// Nested message and enum types in `Amendment`.
@@ -13272,6 +13411,9 @@ pub mod amendment {
         /// Script answers given after the contact closed. Responses merge this into `script`. Since feature level 7.
         #[prost(message, tag = "12")]
         Script(super::ScriptProgress),
+        /// A supervisor dismissed the contact from the unserved customers. Since feature level 7.
+        #[prost(bool, tag = "200")]
+        Dismissed(bool),
     }
 }
 /// A history chunk that does not fit in the contact's record.

@@ -14,6 +14,8 @@ wire_messages! {
     crate::api::v1::CheckListenerResponse,
     crate::api::v1::CheckPhoneLoginRequest,
     crate::api::v1::CheckPhoneLoginResponse,
+    crate::api::v1::CheckTransferRequest,
+    crate::api::v1::CheckTransferResponse,
     crate::api::v1::CheckUploadRequest,
     crate::api::v1::CheckUploadResponse,
     crate::api::v1::ClaimTranscriptionRequest,
