@@ -33,7 +33,7 @@ pub use event_age::loggable_age;
 pub use forward::Forwarder;
 pub use in_flight::InFlightWindow;
 pub use inbox::{Inbox, InboxFull, InboxLimits, ShedClass, Submitted};
-pub(crate) use phone_numbers::find_listed;
+pub(crate) use phone_numbers::{find_listed, screen};
 pub use router::{CommandRouter, submit_with_deadline};
 pub use service::{
     CommandsService, MESSAGE_BYTES_MAX, answer_to_wire, outcome_from_wire, response_from_wire,

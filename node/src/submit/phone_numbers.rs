@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use acd::Centre;
-use acd::command::{CallPurpose, CompletedNumber, NumberKind, Screening, Submission};
+use acd::command::{CallPurpose, CompletedNumber, NumberKind, OutboundCall, Screening, Submission};
 use acd::config::PhoneNumber;
 use acd::features::do_not_call::DoNotCallEntry;
 use acd::level;
@@ -52,7 +52,8 @@ pub(super) fn with_completed_numbers(
 /// Returns a copy of `submission` annotated with the lookups of the number that it may cause to be
 /// dialled, or `None` if it can be proposed as it is.
 pub(super) fn with_screening(state: &ReplicaState, submission: &Submission) -> Option<Submission> {
-    let screening = screen(state, submission);
+    let screening =
+        screen(state, |centre| centre.outbound_call(&submission.principal, &submission.command));
     // This also discards a lookup that a client has supplied.
     (screening != submission.screening).then(|| Submission { screening, ..submission.clone() })
 }
@@ -69,12 +70,16 @@ pub(crate) fn find_listed(
     candidates.iter().map(|it| index.check_call(it, recent, is_marketing)).find(|it| it.listed)
 }
 
-fn screen(state: &ReplicaState, submission: &Submission) -> Option<Screening> {
+/// Looks up the number of the call that `find_call` returns, if there is one.
+pub(crate) fn screen(
+    state: &ReplicaState,
+    find_call: impl FnOnce(&Centre) -> Option<OutboundCall>,
+) -> Option<Screening> {
     // The view is released first, as above.
     let (call, has_gate, recent, allowed, index) = {
         let view = state.view();
         let centre = view.centre();
-        let call = centre.outbound_call(&submission.principal, &submission.command)?;
+        let call = find_call(centre)?;
         let has_gate = centre.version() >= level::OUTBOUND_GATE;
         // A lagging index may lack the hash key. If the list has assets, the state machine rejects
         // the stale lookup; otherwise a current index costs nothing to build.

@@ -1,11 +1,12 @@
 //! The outbound gate, which every command passes before it can cause a call.
 //!
 //! [`Centre::outbound_call`] is the only list of those commands. The receiving node uses it to
-//! attach a [`Screening`](crate::command::Screening), and the state machine to apply the rules.
+//! attach a [`Screening`], and the state machine to apply the rules.
 //!
 //! Timers also turn calls into callbacks, without a command. The leader looks
 //! rescues up in the do-not-call list, and connectors apply
-//! [`ClassifiedNumber::check`] to every callback.
+//! [`ClassifiedNumber::check`] to every callback. An IVR flow's transfer needs no command either, so
+//! its connector requests the decision of [`Centre::check_screened_call`] from a node.
 
 use alloc::string::String;
 
@@ -13,7 +14,7 @@ use crate::apply::contacts::numbers::DIALLED_ATTRIBUTE;
 use crate::channel::Channel;
 use crate::command::{
     AgentCommand, CallPurpose, ClassifiedNumber, Command, ContactCommand, DrillCommand, NumberKind,
-    OutboundCall, TransferTarget, WorkCommand,
+    OutboundCall, Screening, TransferTarget, WorkCommand,
 };
 use crate::config::{AllowedPrefixes, PhoneNumber};
 use crate::features::campaigns::CampaignCommand;
@@ -125,6 +126,12 @@ impl Centre {
         Some(OutboundCall { purpose, written, plan: self.number_plan_at(site).cloned() })
     }
 
+    /// Returns the call with which an IVR flow at `site` transfers its caller to `number`.
+    pub fn flow_transfer_call(&self, site: &str, number: &str) -> OutboundCall {
+        let plan = self.number_plan_at(self.sites.find(site)).cloned();
+        OutboundCall { purpose: CallPurpose::Service, written: number.into(), plan }
+    }
+
     /// Returns the exceptions to the gate's rules for numbers.
     pub fn allowed_prefixes(&self) -> &AllowedPrefixes {
         &self.settings_options.allowed_prefixes
@@ -153,12 +160,27 @@ impl Centre {
 
     /// Rejects a call to the current command's number, unless `purpose` permits it.
     pub(crate) fn check_outbound_call(&self, purpose: CallPurpose) -> Result<(), Rejection> {
-        let Some(dialled) = self.gated_number() else { return Ok(()) };
+        self.entry.screening.as_ref().map_or(Ok(()), |it| self.check_screened_call(purpose, it))
+    }
+
+    /// Decides whether the number in `screening` may be called for `purpose`.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the rules for numbers or the do-not-call list forbid the call, or if the lookup in
+    /// the list's assets is not current.
+    pub fn check_screened_call(
+        &self,
+        purpose: CallPurpose,
+        screening: &Screening,
+    ) -> Result<(), Rejection> {
+        let has_gate = self.supports_level(level::OUTBOUND_GATE);
+        let Some(dialled) = screening.dialled.as_ref().filter(|_| has_gate) else { return Ok(()) };
         let number = dialled.number.as_str();
         let mut verdict = dialled.check(purpose, self.allowed_prefixes());
         // An emergency call must not wait for the list's assets.
         if verdict.is_ok() && purpose.is_screened() && dialled.kind != NumberKind::Short {
-            verdict = self.screen_call(number, purpose, self.entry.screening.as_ref());
+            verdict = self.screen_call(number, purpose, Some(screening));
         }
         // Only a call that would be rejected pays for the scan of the roster.
         match verdict {

@@ -18,6 +18,11 @@ unary_calls! {
     read_fresh list_imports(api::ListDoNotCallImportsRequest, 0) -> api::ListDoNotCallImportsResponse;
 }
 
+unary_calls! {
+    DoNotCallClient since acd::level::OUTBOUND_GATE;
+    read check_transfer(api::CheckTransferRequest, 0) -> api::CheckTransferResponse;
+}
+
 impl Fresh for api::ListDoNotCallImportsResponse {
     fn freshness(&self) -> Option<&api::Freshness> {
         self.freshness.as_ref()

@@ -1,7 +1,7 @@
 ### The health of gateways and external services.
 
 advice-conversations-overdue = Their queues are more than half full, or no queue takes their channel. Add agents or raise `length_max`. Agents can also resume them from the inbox.
-advice-pbx-feature-failing = For `current-dial-plan`, run `quorumcall gateway setup`; if you have edited the dial plan, copy the sample's changes into it and reload it. For `amd`, load app_amd and run `quorumcall gateway setup`; until then, every answer goes to an agent. For sounds, install Asterisk's core sounds in that language; until then, flows read numbers in English. For `rtp-filter`, run `nft --file stale-rtp.nft` as root in the site's directory; until then, a new call can receive a crashed call's audio.
+advice-pbx-feature-failing = For `current-dial-plan`, run `quorumcall gateway setup`; if you have edited the dial plan, copy the sample's changes into it and reload it. For `amd`, load app_amd and run `quorumcall gateway setup`; until then, every answer goes to an agent. For sounds, install Asterisk's core sounds in that language; until then, flows read numbers in English. For `rtp-filter`, run `nft --file stale-rtp.nft` as root in the site's directory; until then, a new call can receive a crashed call's audio. For `flow-transfer`, correct the number in the flow, or allow its prefix; until then, its callers reach the fallback queue.
 advice-queue-exit-missing = The flow does not exist, or the voicemail's queue lacks the channel `message`. Correct the queue's `closed`, `overflow` or `keys`.
 advice-sent-folder-failing = Customers receive the replies, and the transcripts have them. Check the mailbox's quota and `sent_folder`. The next copied reply clears the alarm.
 service-gateway-reporting = sends heartbeats
@@ -46,3 +46,6 @@ help-service = Monitor gateways and the external services that they use
 help-service-gateway = The gateway's principal, as shown by `service list`
 help-service-list = List the state of each gateway, PBX, trunk, inbox, CRM, webhook and transcription service
 help-service-retire = Stop monitoring a gateway that was shut down for good
+advice-inbox-routing-failing = The rule's mail waits in the mailbox's own queue. Correct the rule, or create its queue or skill; `quorumcall gateway check` lists the missing ones. The next mail that the rule routes clears the alarm, as does a change of the rules.
+advice-inbox-import-offered = No agent sees this mail until an administrator imports it. Decide under Channels in the web app, or with `quorumcall inbox import` or `quorumcall inbox skip-import`.
+advice-webhook-rejected = The receiver rejected some events for an hour while it accepted others. Repair the receiver, and replay the events within three days.

@@ -6,9 +6,9 @@ use acd::config::{AllowedPrefixes, NumberPlan, QueueConfig, WholeSettings};
 use acd::ids::{ContactId, QueueId};
 use acd::text::{Attributes, Label};
 use node::submit::Answer;
-use proto::api::v1::ChangeDoNotCallRequest;
 use proto::api::v1::change_do_not_call_request::Change;
 use proto::api::v1::do_not_call_client::DoNotCallClient;
+use proto::api::v1::{ChangeDoNotCallRequest, CheckTransferRequest};
 
 use super::centre::*;
 use crate::common::*;
@@ -50,5 +50,19 @@ async fn trunk_access_code_does_not_escape_the_list() {
             })
             .await;
         assert_eq!(rejection.as_deref(), expected, "{number}");
+    }
+
+    let mut connector = DoNotCallClient::with_origin(centre.channel(1, "desk"), origin());
+    for (number, expected) in [
+        ("90441234567", listed),
+        ("0441234567", listed),
+        ("0900212345", Some("premium-number")),
+        ("067123456", Some("impossible-number")),
+        ("90447654321", None),
+        ("0671234567", None),
+    ] {
+        let transfer = CheckTransferRequest { number: number.into(), site: "kyiv".into() };
+        let decision = connector.check_transfer(transfer).await.unwrap().into_inner();
+        assert_eq!(decision.rejection.as_deref(), expected, "flow transfer to {number}");
     }
 }

@@ -10,6 +10,7 @@
 
 mod catalogue;
 mod continued_typing;
+mod gate;
 mod media;
 mod requests;
 mod retained_secrets;
@@ -63,6 +64,7 @@ pub(super) struct Ivr {
     /// By channel id.
     retained_secrets: HashMap<String, RetainedSecrets>,
     pub continued_typing: ContinuedTyping,
+    transfer_alarm: Option<gate::TransferAlarm>,
     pending_reports: usize,
     last_turn: u64,
 }
@@ -92,6 +94,11 @@ pub(super) enum IvrEvent {
         channel: String,
         state: Option<String>,
         attributes: Option<ivr::Attributes>,
+    },
+    /// The outbound gate has permitted a transfer, or rejected it with this code.
+    TransferChecked {
+        transfer: gate::PendingTransfer,
+        rejection: Option<String>,
     },
     /// The flows, or `None` if no node responded.
     Flows(Option<Box<api::ListFlowsResponse>>),
@@ -245,7 +252,14 @@ impl Connector {
             IvrEvent::TransferReady { channel, state, attributes } => {
                 self.on_transfer_ready(&channel, state.as_deref(), attributes)
             }
+            IvrEvent::TransferChecked { transfer, rejection } => {
+                self.on_transfer_checked(transfer, rejection.as_deref())
+            }
             IvrEvent::Flows(response) => {
+                // A response lists the flows only if they have changed.
+                if response.as_ref().is_some_and(|it| !it.flows.is_empty()) {
+                    self.ivr.transfer_alarm = None;
+                }
                 self.on_flows(response.map(|response| *response));
                 for (args, channel) in std::mem::take(&mut self.ivr.early).into_values() {
                     self.on_flow_caller(&args, &channel);
@@ -345,12 +359,10 @@ impl Connector {
     pub(super) fn on_flow_caller_gone(&mut self, channel: &str) {
         self.ivr.early.remove(channel);
         self.on_transferred_caller_gone(channel);
-        if let Some(call) = self.ivr.callers.get(channel).map(|it| contact_id_of(&it.channel)) {
-            self.unregister_caller(&call);
-        }
         if !self.on_voicemail_hang_up(channel)
             && let Some(caller) = self.ivr.callers.remove(channel)
         {
+            self.end_flow_caller(&caller);
             self.report_flow_session(&caller);
         }
     }
@@ -363,7 +375,7 @@ impl Connector {
         self.ivr.last_turn += 1;
         caller.turn = self.ivr.last_turn;
         if matches!(instruction, Instruction::Exit(Exit::HangUp | Exit::Transfer(_))) {
-            self.unregister_caller(&contact_id_of(&caller.channel));
+            self.end_flow_caller(&caller);
         } else {
             self.update_flow_caller(&caller.channel, &caller.session);
         }
@@ -439,9 +451,7 @@ impl Connector {
     fn leave_flow(&mut self, channel: &str, exit: &Exit, language: Option<&str>) {
         let (outcome, target) = match exit {
             Exit::Queue { queue, .. } => ("queue", Some(("QC_QUEUE", queue.as_str()))),
-            Exit::Transfer(number) => {
-                ("transfer", Some(("QC_TRANSFER", self.screen_flow_transfer(number.as_str()))))
-            }
+            Exit::Transfer(_) => ("transfer", None),
             Exit::HangUp => ("over", None),
         };
         let language = language.map(|language| ("CHANNEL(language)", language));
@@ -450,17 +460,11 @@ impl Connector {
         {
             self.request(Request::set_variable(channel, variable, value));
         }
-        self.request(Request::return_to_dialplan(channel));
-    }
-
-    /// Returns the value of `QC_TRANSFER` for a flow's transfer to `number`. For a premium-rate
-    /// number it is empty, so that the dial plan queues the caller as for an unknown number.
-    fn screen_flow_transfer<'a>(&self, number: &'a str) -> &'a str {
-        if !self.context.config.numbers.is_barred_premium(number) {
-            return number;
+        let departure = Request::return_to_dialplan(channel);
+        match exit {
+            Exit::Transfer(number) => self.transfer_from_flow(channel, number.as_str(), departure),
+            _ => self.request(departure),
         }
-        tracing::warn!(number, "flow transfer rejected: the number is premium-rate");
-        ""
     }
 
     /// Sends `request` in order with the other requests for `channel`, and returns its number.

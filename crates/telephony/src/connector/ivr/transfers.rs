@@ -177,15 +177,15 @@ impl Connector {
 
     /// Sends a caller whose agent has left to the place in the dial plan that handles `exit`.
     pub(in crate::connector) fn follow_exit(&mut self, channel: &str, exit: &Exit) {
+        self.request(Request::end_after(channel, crate::call::UNATTENDED_TALK_MAX));
         let (variable, value, context, extension) = match exit {
             Exit::Queue { queue, .. } => ("ARG1", queue.as_str(), "quorumcall-queue", "s"),
             Exit::Transfer(number) => {
-                let number = self.screen_flow_transfer(number.as_str());
-                ("QC_TRANSFER", number, OUTCOME_CONTEXT, "transfer")
+                let departure = Request::continue_in_dialplan(channel, OUTCOME_CONTEXT, "transfer");
+                return self.transfer_from_flow(channel, number.as_str(), departure);
             }
             Exit::HangUp => ("QC_OUTCOME", "over", OUTCOME_CONTEXT, "over"),
         };
-        self.request(Request::end_after(channel, crate::call::UNATTENDED_TALK_MAX));
         self.request(Request::set_variable(channel, variable, value));
         self.request(Request::continue_in_dialplan(channel, context, extension));
     }

@@ -5,6 +5,7 @@ mod upkeep;
 use std::sync::Arc;
 
 use acd::asset::Asset;
+use acd::command::CallPurpose;
 use acd::features::campaigns::MANAGERS;
 use acd::features::do_not_call::hash_number;
 use acd::features::do_not_call::limits::{PART_NUMBERS_MAX, PARTS_MAX};
@@ -37,6 +38,7 @@ use crate::errors;
 use crate::node::Node;
 use crate::rpc::Routes;
 use crate::streams::SessionSection;
+use crate::submit::screen;
 
 pub(super) const METHODS: &[Method] = &[
     Method::new(
@@ -47,6 +49,7 @@ pub(super) const METHODS: &[Method] = &[
     .administrative()
     .api_keys(ApiKeyUse::WithQuorum),
     Method::new("/quorumcall.api.v1.DoNotCall/OptOut", AnyOf(&[Gateway]), Commands),
+    Method::new("/quorumcall.api.v1.DoNotCall/CheckTransfer", AnyOf(&[Gateway]), Irrelevant),
     Method::new("/quorumcall.api.v1.DoNotCall/Upload", AnyOf(MANAGERS), Denied)
         .api_keys(ApiKeyUse::WithQuorum),
     Method::new(
@@ -159,6 +162,25 @@ impl<RT: AsyncRuntime> DoNotCall for DoNotCallService<RT> {
         let command = Some(Group::DoNotCall(stored::DoNotCallCommand { command }));
         let submission = stored::Submission { principal, command, ..Default::default() };
         Ok(Intake::new(self.node.router().clone()).submit(submission).await)
+    }
+
+    async fn check_transfer(
+        &self,
+        message: Request<api::CheckTransferRequest>,
+    ) -> Result<Response<api::CheckTransferResponse>, Status> {
+        let (api::CheckTransferRequest { number, site }, state) =
+            (message.into_inner(), self.node.state());
+        let screening = screen(state, |centre| Some(centre.flow_transfer_call(&site, &number)));
+        let check = |it| state.view().centre().check_screened_call(CallPurpose::Service, &it).err();
+        match screening.and_then(check) {
+            Some(stale @ Rejection::DoNotCallStale) => {
+                Err(Failure::Unavailable(errors::rejection(&stale)).into())
+            }
+            rejection => {
+                let rejection = rejection.map(|it| it.code().to_owned());
+                Ok(Response::new(api::CheckTransferResponse { rejection }))
+            }
+        }
     }
 
     async fn upload(

@@ -12,7 +12,7 @@ use crate::phones::{kyiv_config, log_in};
 use crate::sites::TEST_TIMEOUT;
 
 pub(super) const FLOW_NUMBER: &str = "603";
-const FLOWS_LOADED: &str = "loaded the IVR flows";
+pub(super) const FLOWS_LOADED: &str = "loaded the IVR flows";
 /// Long enough that a prompt ends only when a key interrupts it.
 const PROMPT_LENGTH: Duration = Duration::from_secs(30);
 

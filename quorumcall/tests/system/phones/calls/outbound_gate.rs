@@ -1,15 +1,18 @@
-//! Nodes classify what agents dial, and only permitted numbers reach the carrier.
+//! Nodes classify what agents and flows dial, and only permitted numbers reach the carrier.
 
 use phone_lab::{Asterisk, with_asterisk};
 
+use super::ivr::{FLOW_NUMBER, FLOWS_LOADED, with_flow};
 use crate::phones::fixture::PhoneFixture;
 use crate::phones::kyiv_config;
+
+const FLOW: &str = "[[flow]]\nid = 'main'\nname = 'Main'\n[[flow.step]]\nid = 'out'\ntransfer = ";
 
 #[test]
 fn only_permitted_numbers_reach_the_carrier() {
     with_asterisk(async || {
         let centre = PhoneFixture::bootstrap_centre("outbound-gate");
-        let kyiv = Asterisk::start(kyiv_config());
+        let kyiv = Asterisk::start(with_flow(kyiv_config()));
         let connector = centre.start_connector("kyiv", &kyiv);
         let (carrier, anna) = (kyiv.caller("ann"), kyiv.phone("anna"));
         anna.call("*45").until_ended().await;
@@ -37,5 +40,17 @@ fn only_permitted_numbers_reach_the_carrier() {
         let _allowed = dial("0900312345");
         // The connector may not have read the plan yet, and then dials the number as typed.
         assert!(carrier.next_incoming_call().await.number().ends_with("0900312345"));
+
+        let has_alarm = |json: &serde_json::Value| json.to_string().contains("flow-transfer@kyiv");
+        centre.apply(&format!("{FLOW}'0441000001'"));
+        connector.wait_for_log_count(FLOWS_LOADED, 1);
+        let rejected = carrier.call(FLOW_NUMBER);
+        rejected.until_hears("music").await;
+        centre.cli().watch_until(&["alarm", "list"], has_alarm);
+
+        centre.apply(&format!("{FLOW}'0441000002'"));
+        connector.wait_for_log_count(FLOWS_LOADED, 2);
+        let _transferred = carrier.call(FLOW_NUMBER);
+        assert!(carrier.next_incoming_call().await.number().ends_with("441000002"));
     });
 }
