@@ -1,9 +1,13 @@
 //! Recognises a retried enqueue by its contact's record, after the replicated state has forgotten
 //! the contact.
+//!
+//! Only requests whose id is known to be unique are looked up. Integrations also repeat a plain `PUT`
+//! with a ticket's id when the customer writes again, and that request looks exactly like a retry.
 
 use std::time::Duration;
 
 use client::ClientError;
+use hyper::header::{HeaderMap, IF_NONE_MATCH};
 use prost::Message;
 use proto::api::v1 as api;
 use proto::stored::v1 as stored;
@@ -11,8 +15,32 @@ use tokio::time::timeout;
 
 use crate::cluster::nodes::Nodes;
 use crate::protocol::limits::RequestClass;
+use crate::routing::Header;
 
-const LOOKUP_TIMEOUT: Duration = Duration::from_secs(2);
+/// The longest delay that a lookup adds to an enqueue.
+const LOOKUP_TIMEOUT: Duration = Duration::from_millis(500);
+
+/// Whether a client may use a contact id for more than one contact.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum IdUse {
+    Unique,
+    Reusable,
+}
+
+impl IdUse {
+    pub const HEADER: Header = Header {
+        name: "If-None-Match",
+        description: "`*` declares that the ID is never reused, so that a retry is recognised for \
+                      as long as the contact's record exists.",
+        required: false,
+    };
+
+    /// Reads the precondition of a `PUT` (RFC 9110, section 13.1.2).
+    pub fn of_put(headers: &HeaderMap) -> Self {
+        let is_unique = headers.get(IF_NONE_MATCH).is_some_and(|value| value.as_bytes() == b"*");
+        if is_unique { Self::Unique } else { Self::Reusable }
+    }
+}
 
 /// Returns the record of an earlier contact with the id and all attributes of `new`.
 ///

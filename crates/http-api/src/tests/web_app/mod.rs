@@ -420,7 +420,7 @@ async fn retry_gets_first_response_and_late_put_is_rejected() {
 }
 
 #[tokio::test]
-async fn retry_is_recognised_by_the_record_of_its_contact() {
+async fn record_deduplicates_only_a_unique_id_with_the_same_attributes() {
     let key = "Authorization: Bearer qc_aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa\r\n";
     let ticket = stored::Attribute { name: "ticket".to_owned(), value: "1".to_owned() };
     let attributes = stored::Attributes { items: vec![ticket] };
@@ -430,13 +430,27 @@ async fn retry_is_recognised_by_the_record_of_its_contact() {
         attributes: prost::Message::encode_to_vec(&attributes).into(),
         ..Default::default()
     });
-    for (ticket, expected) in [("1", (409, Some("contact-over"))), ("2", (200, None))] {
+    let unique = format!("{key}If-None-Match: *\r\n");
+    for (headers, ticket, expected) in [
+        (unique.as_str(), "1", (409, Some("contact-over"))),
+        (unique.as_str(), "2", (200, None)),
+        // The customer has written to the ticket again.
+        (key, "1", (200, None)),
+    ] {
         let new =
             json!({ "queue": "support", "channel": "email", "attributes": { "ticket": ticket } });
-        let answer = gateway.send("PUT /v1/contacts/t-1", key, &new.to_string()).await;
+        let answer = gateway.send("PUT /v1/contacts/t-1", headers, &new.to_string()).await;
         let (status, body) = (answer.status, answer.json().await);
         assert_eq!((status, body["code"].as_str()), expected, "ticket {ticket}");
     }
+
+    let headers = format!("{key}Idempotency-Key: mail-1\r\n");
+    let new = json!({ "queue": "support", "channel": "email" }).to_string();
+    let first = gateway.send("POST /v1/contacts", &headers, &new).await.json().await;
+    let contact = first["contact"].as_str().expect("an id").to_owned();
+    gateway.node.keep_record(stored::ContactRecord { contact, ..Default::default() });
+    let retry = gateway.send("POST /v1/contacts", &headers, &new).await.json().await;
+    assert_eq!((first["over"].as_bool(), retry["over"].as_bool()), (None, Some(true)));
 }
 
 #[tokio::test]
