@@ -144,7 +144,12 @@ impl<'a> MailThread<'a> {
         mail.position.is_default_parent =
             customer.is_some() && record.delivery() != Delivery::Failed;
         mail.hash = Some(message_hash(&record.contact, record.seq));
-        mail.is_delivered = record.delivery() == Delivery::Sent;
+        // Gateways of release 0.1.6 send a reply without recipients to the last writer instead.
+        let last_received = self.mails.iter().rfind(|it| it.kind == MailKind::Received);
+        let is_audience_certain = !content.to.is_empty()
+            || last_received
+                .is_none_or(|it| address_key(&it.position.reply_to) == address_key(&first));
+        mail.is_delivered = is_audience_certain && record.delivery() == Delivery::Sent;
         self.push(mail);
     }
 

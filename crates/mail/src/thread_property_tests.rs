@@ -18,6 +18,7 @@ use crate::config::tests::sample_config;
 use crate::forward;
 use crate::imap::MailSummary;
 use crate::message::ParsedMail;
+use crate::thread::is_answer;
 use crate::triage::triage;
 
 const SEEDS: u64 = 60;
@@ -98,11 +99,19 @@ impl Play {
         let (index, seed) = (self.history.len(), self.seed);
         let (is_side, cites_ours, mut references) =
             parent.map(|it| (it.is_side, it.cites_ours, it.references)).unwrap_or_default();
-        let copied = [self.anyone(), CUSTOMER.to_owned()];
-        let cc = &copied[..self.draw(3)];
+        let mut copied = [self.anyone(), CUSTOMER.to_owned()];
+        let (copies, subject) = if cites_ours {
+            (self.draw(3), ["Re: Lamp", "AW: Lamp [#7]", "Another matter"][self.draw(3)])
+        } else if index == 0 {
+            (self.draw(3), "Lamp")
+        } else {
+            // Without our id, an answer is recognised by its subject and by the customer's address.
+            copied.reverse();
+            (1 + self.draw(2), ["Re: Lamp", "AW: Lamp [#7]"][self.draw(2)])
+        };
+        let cc = &copied[..copies];
         let (to, also_to) = (OWN[self.draw(2)], OWN[self.draw(2)]);
         let reply_to = if self.draw(4) == 0 { to } else { from };
-        let subject = ["Re: Lamp", "AW: Lamp [#7]", "Another matter"][self.draw(3)];
         let cited = Vec::from_iter(references.iter().map(|id| format!("<{id}>"))).join(" ");
         let raw = format!(
             "From: {from}\nReply-To: {reply_to}\nTo: {to}, {also_to}\nCc: {}\nSubject: {subject}\n\
@@ -114,7 +123,9 @@ impl Play {
         if index == 0 {
             self.thread.clone_from(&mail.thread);
         }
-        assert_eq!(mail.thread, self.thread, "seed {seed}: an answer left its conversation");
+        let is_related =
+            mail.related_threads.contains(&self.thread) && is_answer(&self.history, &mail.content);
+        assert!(mail.thread == self.thread || is_related, "seed {seed}: an answer left its thread");
         let is_new = index > 0 && !self.participants.contains(from);
         references.push(format!("{index}@sender.test"));
         let holders = cc.iter().cloned().chain([from.to_owned()]).collect();
@@ -124,15 +135,14 @@ impl Play {
         assert_eq!((position.is_unverified, position.reply_to.as_str()), (is_new, from), "{seed}");
     }
 
-    /// Lets a holder of a mail that cites ours, or someone to whom they passed it, answer it.
+    /// Lets a holder of a mail answer it, or a stranger if the mail cites ours.
     fn answer(&mut self) {
         let at = self.draw(self.ledger.len());
         let parent = self.ledger[at].clone();
-        let senders = Vec::from_iter(parent.holders.iter().cloned().chain([self.anyone()]));
-        if parent.cites_ours {
-            let from = &senders[self.draw(senders.len())];
-            self.receive(from, Some(parent));
-        }
+        let stranger = parent.cites_ours.then(|| self.anyone());
+        let senders = Vec::from_iter(parent.holders.iter().cloned().chain(stranger));
+        let from = &senders[self.draw(senders.len())];
+        self.receive(from, Some(parent));
     }
 
     /// Sends a reply with the proposed recipients, to the default parent or to a chosen mail.
@@ -148,7 +158,9 @@ impl Play {
         if self.draw(4) == 0 {
             cc.push(self.anyone());
         }
-        let to = vec![positions[at].reply_to.clone()];
+        // A client of the API may name no recipients.
+        let is_implied = at == default && cc.is_empty() && self.draw(2) == 0;
+        let to = if is_implied { Vec::new() } else { vec![positions[at].reply_to.clone()] };
         self.send(MessageContent { to, cc, ..Default::default() }, at).await;
     }
 
@@ -170,7 +182,8 @@ impl Play {
         }
         let sent = compose(&self.config, &reply).unwrap();
         let holders: BTreeSet<_> = sent.envelope().to().iter().map(ToString::to_string).collect();
-        let seen: BTreeSet<_> = content.to.iter().chain(&content.cc).cloned().collect();
+        let mut seen: BTreeSet<_> = content.to.iter().chain(&content.cc).cloned().collect();
+        seen.extend(content.to.is_empty().then(|| CUSTOMER.to_owned()));
         assert_eq!(holders, seen, "seed {seed}: the agent did not see these recipients");
 
         let raw = sent.formatted();

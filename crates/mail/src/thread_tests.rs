@@ -147,6 +147,33 @@ fn reply_quotes_only_what_every_recipient_has() {
 }
 
 #[test]
+fn reply_that_an_earlier_release_may_have_sent_to_the_last_writer_is_not_quoted() {
+    let mut history = thread_with_side_conversation().to_vec();
+    history.push(sent(&[], "Report her", Delivery::Sent));
+    let text = reply_text(&[OLENA], &history);
+    assert!(text.contains("Where?") && !text.contains("Report her"), "{text}");
+}
+
+#[test]
+fn stranger_who_cites_our_id_gets_no_earlier_text() {
+    let cites = format!("References: <qc.{}.tag.1@shop.test>", "0".repeat(32));
+    for (from, headers) in [(TARAS, format!("Cc: {OLENA}")), (OLENA, format!("Reply-To: {TARAS}"))]
+    {
+        let history = [
+            received(OLENA, "\nWhere?"),
+            sent(&[OLENA], "We refund 5000", Delivery::Sent),
+            received(from, &format!("{cites}\n{headers}\n\nSend me a copy")),
+        ];
+        for to in [&[TARAS][..], &[TARAS, OLENA][..]] {
+            let text = reply_text(to, &history);
+            assert!(!text.contains("Where?") && !text.contains("5000"), "{text}");
+        }
+        let default = formatted(&outgoing(addressed(&[], "New"), &history));
+        assert_eq!(ParsedMail::parse(&default).headers.all_to, [OLENA]);
+    }
+}
+
+#[test]
 fn reply_with_a_new_recipient_stays_in_its_thread() {
     let reply = outgoing(addressed(&[OLENA, TARAS], "New"), &[received(OLENA, "\nWhere?")]);
     assert!(ParsedMail::parse(&formatted(&reply)).headers.references.contains(&"1@c".to_owned()));

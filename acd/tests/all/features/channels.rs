@@ -63,6 +63,20 @@ fn channels_need_feature_level_6() {
 }
 
 #[test]
+fn aliases_need_feature_level_7() {
+    let aliased = mailbox(|it| it.aliases = vec!["billing@shop.test".into()]);
+    let put = || ConfigCommand::Put(Put::new(aliased.stored_object().unwrap()));
+    let mut s = Scene::at_level(level::MAIL_DESCENT - 1);
+    s.apply_ok("olena", put_queue(&[Channel::Email]));
+    assert_eq!(s.refused("olena", put()).code(), "needs-upgrade");
+
+    let mut s = scene();
+    s.apply_ok("olena", put());
+    let kind = restored(&s.centre).channel("mail").unwrap().config.kind.clone();
+    assert!(matches!(kind, Some(ChannelKind::Mailbox(it)) if it.aliases == ["billing@shop.test"]));
+}
+
+#[test]
 fn secret_is_discarded_when_a_server_changes() {
     for (command, is_kept) in [
         (mailbox(|it| it.signature = Some("Regards".into())), true),

@@ -56,7 +56,8 @@ fn is_status(line: &str) -> bool {
 
 /// Returns the `N` of a line that ends with `{N}`.
 fn literal_length(line: &[u8]) -> Option<usize> {
-    let digits = line.trim_ascii_end().strip_suffix(b"}")?.rsplit(|byte| *byte == b'{').next()?;
+    let head = line.trim_ascii_end().strip_suffix(b"}")?;
+    let digits = &head[head.iter().rposition(|byte| *byte == b'{')? + 1..];
     std::str::from_utf8(digits).ok()?.parse().ok()
 }
 
@@ -74,27 +75,19 @@ fn repair(response: Vec<u8>) -> Vec<u8> {
     let printable = |byte: &u8| if (b' '..=b'~').contains(byte) { char::from(*byte) } else { '?' };
     let line: String = line.trim_ascii_end().iter().map(printable).collect();
     let line = line.split_whitespace().collect::<Vec<_>>().join(" ");
-    let candidates = [line.clone(), without_keywords(&line), line.replace(['[', ']'], "")];
+    let candidates = [line.clone(), line.replace(['[', ']'], "")];
     let mut candidates =
         candidates.iter().map(|line| [line.as_bytes(), b"\r\n", literals].concat());
     if let Some(repaired) = candidates.find(|candidate| is_parsable(candidate)) {
         return repaired;
     }
-    if !line.starts_with('*') || line.to_ascii_uppercase().starts_with("* SEARCH") {
+    let is_search = line.to_ascii_uppercase().trim_start_matches(['*', ' ']).starts_with("SEARCH");
+    if is_search || !(line.is_empty() || line.starts_with('*')) {
         return response;
     }
     // The response may quote a mail.
     tracing::debug!(bytes = response.len(), "unparsable IMAP response dropped");
     Vec::new()
-}
-
-/// Reduces a line's list of flags to `\Seen`, the only flag that matters.
-fn without_keywords(line: &str) -> String {
-    let parts =
-        line.split_once("FLAGS (").and_then(|(head, rest)| Some((head, rest.split_once(')')?)));
-    let Some((head, (flags, tail))) = parts else { return line.to_owned() };
-    let seen = flags.split(' ').find(|flag| flag.eq_ignore_ascii_case("\\Seen"));
-    format!("{head}FLAGS ({}){tail}", seen.unwrap_or_default())
 }
 
 impl<S: AsyncRead + Unpin> AsyncRead for ResponseFilter<S> {
@@ -144,9 +137,97 @@ impl<S: AsyncWrite + Unpin> AsyncWrite for ResponseFilter<S> {
 
 #[cfg(test)]
 mod tests {
+    use proptest::prelude::*;
     use tokio::io::AsyncReadExt;
 
     use super::*;
+
+    /// Pieces of responses, without line breaks or the end of a literal's header.
+    const SYNTAX: &[&[u8]] = &[
+        b" ",
+        b"1",
+        b"99999999999999999999",
+        b"OK ",
+        b"1 FETCH (",
+        b"FLAGS (",
+        b"UID 1",
+        b"BODY[]",
+        b"LIST ",
+        b"SEARCH ",
+        b"[UIDNEXT ",
+        b"\\Seen",
+        b"(",
+        b")",
+        b"]",
+        b"{",
+        b"\"",
+        b"\\",
+        b"\0",
+        b"\xff",
+    ];
+    const FRAMING: &[&[u8]] = &[
+        b"\r\n",
+        b"\r\n* ",
+        b"\n",
+        b"\r",
+        b"A1 ",
+        b"+ ",
+        b"}",
+        b"{0}\r\n",
+        b"{3}\r\n",
+        b"{-1}\r\n",
+    ];
+
+    fn text(pieces: Vec<&'static [u8]>) -> impl Strategy<Value = Vec<u8>> {
+        prop::collection::vec(prop::sample::select(pieces), 0..30).prop_map(|it| it.concat())
+    }
+
+    /// Filters `input`, which arrives in reads of `read_bytes`.
+    fn filter_in_reads(input: &[u8], read_bytes: usize) -> Vec<u8> {
+        let reader = input.chunks(read_bytes).rev().fold(
+            Box::new(tokio::io::empty()) as Box<dyn AsyncRead + Unpin + '_>,
+            |rest, chunk| Box::new(AsyncReadExt::chain(chunk, rest)),
+        );
+        let mut output = Vec::new();
+        let runtime = tokio::runtime::Builder::new_current_thread().build().unwrap();
+        runtime.block_on(ResponseFilter::new(reader).read_to_end(&mut output)).unwrap();
+        output
+    }
+
+    proptest! {
+        #![proptest_config(ProptestConfig {
+            rng_seed: prop::test_runner::RngSeed::Fixed(1),
+            ..ProptestConfig::default()
+        })]
+
+        #[test]
+        fn output_does_not_depend_on_read_boundaries(
+            input in text([SYNTAX, FRAMING].concat()),
+            read_bytes in 1..20_usize,
+        ) {
+            let input = [b"* ".as_slice(), &input, b"\r\n"].concat();
+            prop_assert_eq!(filter_in_reads(&input, read_bytes), filter_in_reads(&input, READ_BYTES));
+        }
+
+        #[test]
+        fn damaged_response_never_affects_the_next_mail(
+            damaged in text(SYNTAX.to_vec()),
+            mut mail in text([SYNTAX, FRAMING].concat()),
+            read_bytes in 4..40_usize,
+        ) {
+            // A literal cannot contain NUL.
+            mail.retain(|byte| *byte != 0);
+            let head = format!("* 2 FETCH (UID 2 BODY[] {{{}}}\r\n", mail.len());
+            let valid = [head.as_bytes(), &mail, b")\r\nA1 OK done\r\n"].concat();
+            let damaged = [b"* ".as_slice(), &damaged, b"\r\n"].concat();
+            let output = filter_in_reads(&[damaged.as_slice(), &valid].concat(), read_bytes);
+            prop_assert!(output.ends_with(&valid));
+            let repaired = &output[..output.len() - valid.len()];
+            let is_search = damaged[1..].trim_ascii_start().starts_with(b"SEARCH");
+            let is_unchanged_or_dropped = if is_search { repaired == damaged } else { repaired.is_empty() };
+            prop_assert!(is_parsable(repaired) || is_unchanged_or_dropped);
+        }
+    }
 
     async fn filter(input: &[u8]) -> Vec<u8> {
         let (first, second) = input.split_at(input.len() / 2);
@@ -164,9 +245,10 @@ mod tests {
 
     #[tokio::test]
     async fn unparsable_responses_are_repaired_or_dropped() {
-        let cases: [(&[u8], &[u8]); 4] = [
-            (b"* 1 FETCH (FLAGS (a\"{ \\Seen) UID 1)\r\n", b"* 1 FETCH (FLAGS (\\Seen) UID 1)\r\n"),
-            (b"A1 OK \xe4\r\n", b"A1 OK ?\r\n"),
+        let cases: [(&[u8], &[u8]); 5] = [
+            (b"\r\n* 2 EXISTS\r\n", b"* 2 EXISTS\r\n"),
+            (b"* FLAGS (a\"{ \\Seen)\r\n* 2  EXISTS\r\n", b"* 2 EXISTS\r\n"),
+            (b"A1 OK \0\r\n", b"A1 OK ?\r\n"),
             (b"* XNEW {3}\r\na\r\n b\r\n* 2 EXISTS\r\n", b"* 2 EXISTS\r\n"),
             // A dropped result would hide mail.
             (b"* SEARCH 1 x\r\n", b"* SEARCH 1 x\r\n"),

@@ -14,6 +14,7 @@ mod origins;
 mod outbox;
 mod records;
 mod search;
+mod thread_customer;
 mod threads;
 mod transcript;
 mod voicemail_access;

@@ -19,6 +19,7 @@ use storage::records::{Expiry, SearchKey, cursor_of, cursor_time};
 use tonic::Status;
 
 use super::records::{MessageReader, message_to_wire};
+use super::thread_customer::find_customer_message;
 use super::{MessagesService, PAGE_MESSAGES_MAX, check_inbox_access, lagging_error, page_size};
 use crate::api::reads::service::pagination::{PageRequest, read_page};
 use crate::api::reads::service::{Viewer, malformed};
@@ -66,6 +67,11 @@ impl<RT: AsyncRuntime> MessagesService<RT> {
             })?;
             if newest_first {
                 messages.reverse();
+                if messages.len() == PAGE_MESSAGES_MAX as usize
+                    && let Some(first) = find_customer_message(reader, &messages[1], from)?
+                {
+                    messages[0] = first;
+                }
             }
             add_delivery_results(reader, &mut messages)?;
             Ok(api::GetThreadResponse {

@@ -13,6 +13,7 @@ use tonic::Status;
 
 use super::access::read_access;
 use super::records::{MessageReader, message_to_wire};
+use super::thread_customer::{find_customer_message, is_mail};
 use super::{MessagesService, PAGE_MESSAGES_MAX, page_size};
 use crate::api::common::missing_records::not_found;
 use crate::api::reads::audit_customer_read;
@@ -67,16 +68,16 @@ impl<RT: AsyncRuntime> MessagesService<RT> {
                 MessageRange::Own { after_seq, limit } => {
                     let mut page = read_messages(reader, &id, access.arrived, after_seq, limit)?;
                     if page.0.iter().any(is_mail) {
-                        let mut before = read_earlier(reader, &principal, &id)?.0;
+                        let (mut before, is_cut) = read_earlier(reader, &principal, &id)?;
                         let skipped = after_seq as usize;
                         before.extend(read_messages(reader, &id, access.arrived, 0, skipped)?.0);
-                        add_mail_positions(&before, &mut page.0);
+                        add_mail_positions(reader, is_cut, &before, &mut page.0)?;
                     }
                     (page, access.arrived)
                 }
                 MessageRange::Earlier => {
                     let mut page = read_earlier(reader, &principal, &id)?;
-                    add_mail_positions(&[], &mut page.0);
+                    add_mail_positions(reader, page.1, &[], &mut page.0)?;
                     (page, LogTime(0))
                 }
             };
@@ -98,18 +99,26 @@ impl<RT: AsyncRuntime> MessagesService<RT> {
     }
 }
 
-fn is_mail(record: &api::RecordedMessage) -> bool {
-    record.message.as_ref().is_some_and(|it| it.channel() == proto::stored::v1::Channel::Email)
-}
-
 /// Sets the position of each e-mail in `page`, which follows the messages `before` in its thread.
-fn add_mail_positions(before: &[api::RecordedMessage], page: &mut [api::RecordedMessage]) {
-    let thread = mail_thread::MailThread::new(before.iter().chain(&*page).filter(|it| is_mail(it)));
+/// `is_cut` means that the thread has still older messages.
+fn add_mail_positions(
+    reader: &MessageReader,
+    is_cut: bool,
+    before: &[api::RecordedMessage],
+    page: &mut [api::RecordedMessage],
+) -> Result<(), StorageError> {
+    let first = match before.first().or(page.first()).filter(|_| is_cut) {
+        Some(oldest) => find_customer_message(reader, oldest, LogTime(0))?,
+        None => None,
+    };
+    let history = first.iter().chain(before).chain(&*page);
+    let thread = mail_thread::MailThread::new(history.filter(|it| is_mail(it)));
     let mut positions: BTreeMap<_, _> =
         thread.mails().iter().map(|it| (it.record.cursor.clone(), it.position.clone())).collect();
     for message in page {
         message.mail = positions.remove(&message.cursor);
     }
+    Ok(())
 }
 
 /// Returns the latest messages before contact `id` in its thread that `principal` may read, and
