@@ -71,6 +71,13 @@ fn decoding_matches_previous_release_until_upgrade_is_finalised() {
             {
                 enqueue.can_ring_all = false;
             }
+            if let crate::command::Command::Config(crate::command::ConfigCommand::ReportWebhook {
+                progress: Some(progress),
+                ..
+            }) = &mut expected.command
+            {
+                progress.rejected = None;
+            }
             assert!(read(&[&second]).is_err(), "{later:?}");
             assert_eq!(read(&[&first, &second]).as_ref(), Ok(&expected), "{later:?}");
             assert_eq!(read(&[&second, &first]).as_ref(), Ok(&expected), "{later:?}");

@@ -172,22 +172,31 @@ async fn send_offline_message(
     let chat = if message.replaces_chat { state.threads().contact(&thread) } else { String::new() };
     let identity = [("from", &*email), ("unverified", "true"), (REPLACED_CHAT_ATTRIBUTE, &*chat)];
     let attributes = message.details.attributes(&origin, &identity)?;
-    let route = ConversationRoute::new(offline.queue.clone(), Channel::Email, attributes);
-    let command = ConversationCommand::Receive {
+    // With the address in the key, a later request cannot redirect the thread's replies.
+    let thread = thread_key(&format!("offline {} {email} {}", thread.as_str(), message.id));
+    let id = Label::new(&message.id)?;
+    let content = MessageContent::new(stored::MessageContent {
+        subject: first_line(&message.text, SUBJECT_CHARS_MAX),
+        reply_to: email,
+        ..message.content()?
+    })?;
+    let command = |queue| ConversationCommand::Receive {
         inbox: offline.mailbox.clone(),
-        // With the address in the key, a later request cannot redirect the thread's replies.
-        thread: thread_key(&format!("offline {} {email} {}", thread.as_str(), message.id)),
-        id: Label::new(&message.id)?,
-        content: MessageContent::new(stored::MessageContent {
-            subject: first_line(&message.text, SUBJECT_CHARS_MAX),
-            reply_to: email,
-            ..message.content()?
-        })?,
-        route: Some(Box::new(route)),
+        thread: thread.clone(),
+        id: id.clone(),
+        content: content.clone(),
+        route: Some(Box::new(ConversationRoute::new(queue, Channel::Email, attributes.clone()))),
         progress: None,
     };
     state.limits.contacts.charge(address)?;
-    state.submit(command).await.map(|()| StatusCode::NO_CONTENT)
+    match state.submit(command(offline.queue.clone())).await {
+        // The widget's poll of its queues raises the alarm.
+        Err(ChatError::Rejected) if offline.queue != state.config.queue => {
+            state.submit(command(state.config.queue.clone())).await?;
+        }
+        result => result?,
+    }
+    Ok(StatusCode::NO_CONTENT)
 }
 
 async fn report_typing(

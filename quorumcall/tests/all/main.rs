@@ -45,6 +45,7 @@ mod serve_admin;
 mod site_removal;
 mod start;
 mod terminal;
+mod webhook_replay;
 
 use common::{
     backups, demo_run, http, load_generator, orchestrated, pane, past_days, probing, receiver,

@@ -61,7 +61,7 @@ const READS: [(&str, &[Role]); 22] = [
     ("recording check", &[Operator, Admin]),
     ("recording search refund", &[Listener]),
     ("review list", READ_ROLES),
-    ("inbox list", &[Operator, Admin]),
+    ("inbox list", &[Operator, Admin, Gateway]),
     ("message search refund", READ_ROLES),
     ("incident list", READ_ROLES),
     ("rebalance", READ_ROLES),

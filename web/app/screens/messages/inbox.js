@@ -15,6 +15,13 @@ import {bulkButtons, confirmAction} from './actions.js'
 export const INBOX_LISTS = ['waiting', 'pending', 'closed', 'blocked']
 const REFRESH_MS = 5000
 
+/** Describes a block that covers more or less than one customer's messages. @param {Row} row */
+function blockScope({state, customer, blocked_through: sender}) {
+  if (state !== 'blocked' || sender === customer) return null
+  if (sender) return h('small', null, t('inbox-blocked-through', {sender}))
+  return customer?.includes('@') && h('small', null, t('inbox-blocked-all-authors'))
+}
+
 /** Builds the contents of the list's card, and keeps them current. @param {import('./index.js').ListContext} context */
 export function inboxList({filters: {only: state, queue, agent}, directory, signal}) {
   const body = h('div', {class: 'inbox inbox--wide'})
@@ -45,6 +52,7 @@ export function inboxList({filters: {only: state, queue, agent}, directory, sign
         'div',
         {class: 'lines grow'},
         h('b', {class: 'truncate'}, h('bdi', null, joinParts([row.name ?? '', row.customer ?? '']))),
+        blockScope(row),
         h(
           'button',
           {type: 'button', class: 'link truncate', dir: 'auto', onclick: () => setQuery({contact})},

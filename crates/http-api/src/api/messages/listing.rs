@@ -68,6 +68,10 @@ struct ListedConversation {
     due_at: Option<Time>,
     /// Whether a pending conversation waits for the customer.
     awaits_customer: bool,
+    /// For a block, the address from which `customer` wrote. If it is another address, such as a web
+    /// form's, only mail through it is blocked. If null, the block also covers the mail that
+    /// `customer` sends for other authors.
+    blocked_through: Option<String>,
 }
 
 impl From<api::ListedConversation> for ListedConversation {
@@ -87,6 +91,7 @@ impl From<api::ListedConversation> for ListedConversation {
             since: format_time(row.since_ms),
             due_at: row.due_ms.and_then(format_time),
             awaits_customer: row.awaits_customer,
+            blocked_through: row.blocked_through,
         }
     }
 }

@@ -108,6 +108,7 @@ const EXPECTED_ACCESS: &str = "
     GET    /v1/webhooks/{webhook}         operator admin
     PUT    /v1/webhooks/{webhook}         admin
     DELETE /v1/webhooks/{webhook}         admin
+    POST   /v1/webhooks/{webhook}/replay  admin
 ";
 /// The names of the test users, each of whom is named after their role. The user `nobody` has an
 /// expired session.
@@ -185,7 +186,7 @@ async fn every_route_allows_exactly_its_intended_roles() {
             "/v1/queues/{queue}/close" => {
                 json!({ "until": "2026-12-21T18:30:00Z", "revision": 1, "reason": "test" })
             }
-            "/v1/alarms/{alarm}/acknowledge" => json!({}),
+            "/v1/alarms/{alarm}/acknowledge" | "/v1/webhooks/{webhook}/replay" => json!({}),
             "/v1/rebalancing/preview" => json!({ "action": "widen", "queue": "support" }),
             "/v1/queues/{queue}/reroute" => json!({ "revision": 1, "reason": "test" }),
             "/v1/queues/{queue}/restore-routing" => json!({ "reason": "test" }),

@@ -203,6 +203,7 @@ impl<'a> ListEntry<'a> {
             }
             Source::Blocked(sender) => {
                 (row.customer, row.since_ms) = (Some(sender.customer.to_string()), sender.since.0);
+                row.blocked_through = sender.sender.as_ref().map(ToString::to_string);
                 return (row, None);
             }
         };
