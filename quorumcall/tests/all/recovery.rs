@@ -325,7 +325,7 @@ fn backup_restores_cluster_without_customers_erased_since() {
         (list.key, list.customers.into_keys().collect::<Vec<_>>())
     };
     let listed = customers(&std::fs::read_to_string(&erased).expect("a list"));
-    assert_eq!(listed.1.len(), 1);
+    assert_eq!(listed.1.len(), 4, "one for each form of the number");
     let again = world.must_run(&["customer", "erased"]);
     assert_eq!(customers(&again), listed, "the list is kept for the next restore");
     // The old node does not know the restored node's address.

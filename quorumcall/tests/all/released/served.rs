@@ -65,14 +65,19 @@ fn site_keeps_its_password_and_chat_before_and_after_finalisation() {
 
         let process = site.start(&[]);
         assert_eq!(printed_link(&process), None, "the administrator already has a password");
-        let check_facts = |qualifier| {
+        let check_facts = |qualifier, facts: &Value| {
             assert_compatible(&compare_facts(facts, &[], LEVEL, qualifier, |line| site.run(line)));
             check_password(facts);
             check_chat(facts);
         };
-        check_facts("served ");
+        check_facts("served ", facts);
         site.run("cluster finalize-upgrade --yes --reason test");
-        check_facts("finalised served ");
+        // Finalisation enables island mode.
+        let mut finalised = facts.clone();
+        let config = facts["texts"]["config export"].as_str().expect("a text");
+        finalised["texts"]["config export"] =
+            config.replace("island = \"never\"", "island = \"10s\"").into();
+        check_facts("finalised served ", &finalised);
         process.stop();
     });
 }
