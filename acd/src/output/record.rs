@@ -32,6 +32,10 @@ pub const DISMISSALS_MAX: usize = 500;
 /// The contact attribute that marks a caller who left an IVR flow unserved. Such a call never
 /// entered its queue, so its outcome is [`Outcome::Discarded`], which no statistics count.
 pub const LEFT_FLOW_ATTRIBUTE: &str = "left_flow";
+/// The value of [`LEFT_FLOW_ATTRIBUTE`] if the caller hung up, rather than the flow.
+pub const LEFT_FLOW_ABANDONED: &str = "abandoned";
+/// The suffix that makes a call's id the id of its record with [`LEFT_FLOW_ATTRIBUTE`].
+pub const LEFT_FLOW_SUFFIX: &str = ".flow";
 
 /// Reason why a contact was rejected on arrival.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

@@ -148,21 +148,25 @@ impl Centre {
     }
 
     /// Writes a record for an identifiable caller who left a flow unserved. The record has its own
-    /// id, because the dial plan may still enqueue the call.
+    /// id, because the dial plan may still enqueue the call. A short abandon is taken for a misdial.
     fn record_unserved_flow_caller(
         &mut self,
         call: &ContactId,
         caller: &RegisteredCaller,
         left: LogTime,
     ) {
-        let is_unserved = self.supports_level(crate::level::UNSERVED_CUSTOMERS)
-            && caller.attributes.value(crate::record::LEFT_FLOW_ATTRIBUTE).is_some()
-            && crate::record::customer(Channel::Voice, &caller.attributes).is_some();
-        if is_unserved
-            && let Ok(id) = ContactId::new(&alloc::format!("{call}.flow"))
+        use crate::record::{LEFT_FLOW_ABANDONED, LEFT_FLOW_ATTRIBUTE, LEFT_FLOW_SUFFIX, customer};
+        if self.supports_level(crate::level::UNSERVED_CUSTOMERS)
+            && let Some(ending) = caller.attributes.value(LEFT_FLOW_ATTRIBUTE)
+            && customer(Channel::Voice, &caller.attributes).is_some()
+            && let Ok(id) = ContactId::new(&alloc::format!("{call}{LEFT_FLOW_SUFFIX}"))
             && !self.is_known_contact(&id)
             && let Ok(new) = self.describe_caller(&id, caller)
         {
+            let short_abandon = self.queues.get(new.queue).config.target.short_abandon;
+            if ending == LEFT_FLOW_ABANDONED && left.since(caller.arrived) < short_abandon {
+                return;
+            }
             let slot = self.create_caller_contact(new, caller);
             self.entry.late.backdated = Some((slot, left));
             self.close_unanswered(slot, Ending::Discarded);

@@ -165,12 +165,13 @@ impl UnqueuedCallers {
     }
 
     /// Marks a caller who is leaving a flow as unserved, so that the final report creates a record.
-    pub fn mark_unserved(&mut self, call: &str) {
+    /// `ending` becomes the value of its attribute.
+    pub fn mark_unserved(&mut self, call: &str, ending: &str) {
         let Some(caller) = self.callers.get_mut(call).filter(|it| it.ended.is_none()) else {
             return;
         };
         let marked = acd::text::Attributes::new(&caller.report.attributes)
-            .and_then(|it| it.with_prepended(acd::record::LEFT_FLOW_ATTRIBUTE, "yes"));
+            .and_then(|it| it.with_prepended(acd::record::LEFT_FLOW_ATTRIBUTE, ending));
         match marked {
             Ok(marked) => {
                 caller.report.attributes = marked.as_bytes().to_vec().into();

@@ -128,6 +128,8 @@ impl Visits {
         let mut lines =
             Lines { now_ms, contact, has_numbers: self.has_numbers, text: String::new() };
         match event {
+            // The caller left an IVR flow, and never entered the queue.
+            _ if contact.ends_with(acd::record::LEFT_FLOW_SUFFIX) => {}
             Event::Enqueued(new) if new.channel() == Channel::Voice => {
                 self.enter(&mut lines, &new.queue, caller);
             }

@@ -179,24 +179,46 @@ fn turned_away_caller_is_recorded_once_with_the_real_times() {
 
 #[test]
 fn caller_who_leaves_a_flow_unserved_gets_one_record_from_level_7() {
-    use acd::record::{LEFT_FLOW_ATTRIBUTE, Record};
-    for (mut s, is_marked, expected) in
-        [(centre(), true, 1), (centre(), false, 0), (Scene::at_level(6), true, 0)]
-    {
-        s.put_queue(queue_config("menu"));
+    use acd::record::{LEFT_FLOW_ABANDONED, LEFT_FLOW_ATTRIBUTE, Record};
+    use acd::report::Sums;
+    use acd::roles::Role;
+    for (level, ending, duration, expected) in [
+        (7, Some(LEFT_FLOW_ABANDONED), 5, 1),
+        // A misdial.
+        (7, Some(LEFT_FLOW_ABANDONED), 4, 0),
+        (7, Some("disconnected"), 4, 1),
+        // The flow served the caller.
+        (7, None, 30, 0),
+        (6, Some(LEFT_FLOW_ABANDONED), 30, 0),
+    ] {
+        let mut s = Scene::at_level(level);
+        let mut menu = queue_config("menu");
+        menu.target.short_abandon = seconds(5);
+        s.put_queue(menu);
+        s.grant("edge-kyiv", &[Role::Ingress, Role::Gateway], Some("kyiv"));
+        s.attach("edge-kyiv", "kyiv");
+        s.advance(seconds(60));
         let mut report = caller("call", 1, CallerState::Left);
-        if is_marked {
-            report.attributes = report.attributes.with_prepended(LEFT_FLOW_ATTRIBUTE, "1").unwrap();
+        (report.queue, report.duration) = (Some(queue("menu")), seconds(duration));
+        if let Some(ending) = ending {
+            report.attributes =
+                report.attributes.with_prepended(LEFT_FLOW_ATTRIBUTE, ending).unwrap();
         }
         // The second report is a retry.
         for _ in 0..2 {
-            let _ = s.try_as("edge-kyiv", ContactCommand::ReportCaller { report: report.clone() });
+            s.apply_ok("edge-kyiv", ContactCommand::ReportCaller { report: report.clone() });
         }
-        let records = s.records.iter().filter(|record| {
-            matches!(record, Record::Contact(it)
-                if it.contact.as_str() == "call.flow" && it.outcome == Outcome::Discarded)
-        });
-        assert_eq!((records.count(), live(&s).len()), (expected, 0));
+        let mut count = 0;
+        for record in &s.records {
+            let Record::Contact(record) = record else { continue };
+            assert_eq!(
+                (record.contact.as_str(), record.outcome),
+                ("call.flow", Outcome::Discarded)
+            );
+            assert_eq!(Sums::of(record), Sums::default());
+            count += 1;
+        }
+        assert_eq!((count, live(&s).len()), (expected, 0), "{level}, {ending:?}, {duration} s");
     }
 }
 

@@ -122,6 +122,12 @@ impl ContactTrace {
         self.events.iter().any(|(_, event)| is_plain(event, plain))
     }
 
+    /// Returns whether the caller left an IVR flow, and so never waited in a queue.
+    fn has_left_flow(&self) -> bool {
+        self.ending() == Some(Outcome::Discarded)
+            && self.id.ends_with(acd::record::LEFT_FLOW_SUFFIX)
+    }
+
     /// Returns whether the customer has another contact for the same call.
     fn is_duplicate(&self) -> bool {
         self.has_event(Plain::IslandConversation)
@@ -132,7 +138,7 @@ impl ContactTrace {
     /// was stranded and never resumed ends there, because the call may have died with its PBX.
     pub fn waits(&self) -> Vec<CallerWait> {
         let mut waits = Vec::new();
-        if !matches!(self.first_channel, Channel::Voice | Channel::Chat) {
+        if !matches!(self.first_channel, Channel::Voice | Channel::Chat) || self.has_left_flow() {
             return waits;
         }
         let wait =
@@ -222,7 +228,7 @@ impl ContactTrace {
         islands: &[IslandPeriod],
         failures: &[OutageFailure],
     ) -> Option<AffectedContact> {
-        if self.is_duplicate() {
+        if self.is_duplicate() || self.has_left_flow() {
             return None;
         }
         let first = self
