@@ -14,6 +14,9 @@ pub(crate) type OverviewRow = (View, String);
 /// The option that makes a command only print its plan.
 const DRY_RUN: &str = "--dry-run";
 
+/// The command that lists the unserved customers.
+pub(crate) const UNSERVED_COMMAND: &str = "report contacts --call-back";
+
 /// Index of the agent state column, the default sort order. Within a state, the longest duration
 /// comes first.
 pub(crate) const BY_STATE: usize = 4;
@@ -49,6 +52,11 @@ pub(crate) enum View {
     Page(Vec<Vec<String>>),
     /// The outcome of a command run in this console, by task number.
     Outcome(u64),
+}
+
+/// Returns whether a search command lists the unserved customers.
+pub(crate) fn is_unserved_list(line: &[String]) -> bool {
+    line.iter().any(|word| word == "--call-back")
 }
 
 impl View {
@@ -87,6 +95,7 @@ impl View {
             Self::Services => "services",
             Self::Timeline => "timeline",
             Self::Failover(_) => "failover",
+            Self::Found(line) if is_unserved_list(line) => "unserved",
             Self::Found(_) => "found",
             Self::Help => "help",
             Self::Page(_) => "page",

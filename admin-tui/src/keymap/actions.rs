@@ -287,9 +287,10 @@ mod tests {
         for action in BINDINGS {
             if let BindingScope::View(name) = action.on {
                 let contacts = View::Contacts(String::new());
+                let unserved = View::Found(vec!["--call-back".to_owned()]);
                 let exists = View::MAIN
                     .iter()
-                    .chain([&contacts, &View::Timeline])
+                    .chain([&contacts, &unserved, &View::Timeline])
                     .any(|view| view.name() == name);
                 assert!(exists, "there is no view {name}");
             }

@@ -2,6 +2,7 @@
 
 use super::actions::{BindingScope, CursorMove, KeyAction, KeyBinding, TimelineMove};
 use crate::components::key::KeyPress::{self, Char, Ctrl};
+use crate::data::views::UNSERVED_COMMAND;
 use crate::state::demo::DemoFault;
 
 const fn binding(
@@ -90,6 +91,9 @@ pub(crate) const BINDINGS: &[KeyBinding] = &[
     command_binding(&[Char('a')], "sites", "add site", "cluster join-token --serve --site _"),
     command_binding(&[Char('c')], "queues", "close", "queue close {one} --until _"),
     command_binding(&[Char('o')], "queues", "reopen", "queue reopen {one}"),
+    command_binding(&[Char('u')], "queues", "unserved", UNSERVED_COMMAND),
+    command_binding(&[Char('c')], "unserved", "follow up", "contact follow-up {one}"),
+    command_binding(&[Char('x')], "unserved", "dismiss", "contact dismiss {one}"),
     command_binding(&[Char('m')], "contacts", "move", "contact move {one} --to _"),
     command_binding(&[Char('x')], "contacts", "remove", "contact remove {one}"),
     command_binding(&[Char('c')], "contacts", "close", "queue close {queue} --until _"),

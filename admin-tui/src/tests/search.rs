@@ -167,6 +167,27 @@ fn contact_report_can_be_filtered_and_opened() {
 }
 
 #[test]
+fn unserved_customer_is_followed_up_or_dismissed_with_one_key() {
+    let node = start_node();
+    for (key, expected) in [("c", "contact follow-up kyiv-17"), ("x", "contact dismiss kyiv-17")] {
+        let mut session = Session::with_sample();
+        session.elevate();
+        session.press("3u");
+        session.serve_requests(&node);
+        session.press("/shevchenko<enter>");
+        session.press(key);
+        let started = session.effects.iter().find_map(|effect| match effect {
+            Effect::Run { task, line, .. } => Some((*task, line.join(" "))),
+            _ => None,
+        });
+        let (task, line) = started.unwrap_or_else(|| panic!("{}", session.text()));
+        assert_eq!(line, expected);
+        session.deliver(Message::TaskFinished { task, text: String::new(), failure: None });
+        assert!(session.model.search.is_none(), "the list is read again");
+    }
+}
+
+#[test]
 fn failed_search_is_not_shown_as_empty() {
     let mut session = Session::with_sample();
     session.press("/0138<enter>");

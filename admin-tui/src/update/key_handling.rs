@@ -382,10 +382,12 @@ fn on_shortcut(model: &mut Model, key: KeyPress, effects: &mut Vec<Effect>) {
 /// Runs the command line bound to a shortcut key, or opens it at the prompt for the operator to
 /// complete.
 fn run_or_prefill_command(model: &mut Model, line: &str, effects: &mut Vec<Effect>) {
-    if !line.contains('{')
-        && let Ok(PromptLine::Read(words)) = prompt::parse(line)
-    {
-        return open(model, View::Page(vec![words]), effects);
+    if !line.contains('{') {
+        match prompt::parse(line) {
+            Ok(PromptLine::Read(words)) => return open(model, View::Page(vec![words]), effects),
+            Ok(PromptLine::Find(words)) => return start_search(model, words, effects),
+            _ => {}
+        }
     }
     let queue = model.breadcrumbs().iter().find_map(|view| match view {
         View::Contacts(queue) => Some(queue.as_str()),
@@ -394,7 +396,7 @@ fn run_or_prefill_command(model: &mut Model, line: &str, effects: &mut Vec<Effec
     let line = &line.replace("{queue}", queue.unwrap_or_default());
     let filled = match model.view().subject() {
         Some((_, id)) => actions::fill_template(line, Some(id), &[id.to_owned()]),
-        None => actions::fill_template(line, model.selected().as_deref(), &model.marked()),
+        None => actions::fill_template(line, model.selected_object().as_deref(), &model.marked()),
     };
     let Some(FilledTemplate { words, after_placeholder }) = filled else {
         return reject_without_row(model);

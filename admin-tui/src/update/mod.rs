@@ -95,6 +95,8 @@ pub(crate) fn update(model: &mut Model, now: Duration, message: Message) -> Vec<
         Message::TaskProgress { task, text: words } => model.add_task_message(task, words),
         Message::TaskFinished { task, text, failure } => {
             model.finish_task(task, text, failure);
+            // The command may have removed an entry.
+            model.search.take_if(|search| crate::data::views::is_unserved_list(&search.line));
             model.balance.expire(model.now);
             model.resilience.expire(now);
             model.services.expire();

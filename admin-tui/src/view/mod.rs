@@ -73,7 +73,11 @@ pub(crate) fn listing<'a>(
         View::Timeline => events::listing(model, list_state),
         View::Found(line) => match model.search.as_ref().filter(|it| it.line == *line) {
             Some(SearchResults { found: Some(found), .. }) => {
-                search_results::listing(found, list_state, model.size.0)
+                let mut listing = search_results::listing(found, list_state, model.size.0);
+                if found.found.is_empty() && crate::data::views::is_unserved_list(line) {
+                    listing.empty_text = "no customers to call back";
+                }
+                listing
             }
             Some(_) => Listing { empty_text: "no data from nodes", ..Listing::empty(list_state) },
             None => Listing::empty(list_state),
@@ -90,6 +94,15 @@ impl Model {
         let place = self.list_state();
         let listing = listing(self, self.view(), &place)?;
         place.selected.clone().filter(|_| place.is_selection_loaded(&listing))
+    }
+
+    /// Returns the id by which commands name the selected row's object.
+    pub(crate) fn selected_object(&self) -> Option<String> {
+        let row = self.selected()?;
+        match self.view() {
+            View::Found(_) => search_results::name(self, &row),
+            _ => Some(row),
+        }
     }
 }
 

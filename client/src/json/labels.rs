@@ -6,8 +6,8 @@ use stored::drill_plan::Scenario;
 use stored::not_ready_reason::Reason;
 use stored::site_state::State;
 
-/// The outcomes that release 0.1.6 listed as customers to call back.
-#[deprecated(note = "set `ListRecordsRequest::unreached` without outcomes")]
+/// The outcomes of unserved customers for nodes up to release 0.1.6. Send them with
+/// `ListRecordsRequest::ignore_outcomes`, so that newer nodes apply their own definition.
 pub const CALL_BACK_OUTCOMES: [stored::Outcome; 3] =
     [stored::Outcome::Abandoned, stored::Outcome::LostIngress, stored::Outcome::Orphaned];
 

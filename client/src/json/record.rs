@@ -145,12 +145,14 @@ pub struct Amendment {
     pub recording: Option<String>,
     /// Notes added later by an agent.
     pub notes: Option<String>,
+    /// Whether a supervisor dismissed the contact from the list of unserved customers.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub dismissed: bool,
 }
 
 impl Amendment {
     /// Converts a stored amendment to its JSON form. Returns `None` for an amendment from a newer
-    /// release, for history and script answers, which the record already includes, and for a
-    /// dismissal, which the audit log shows.
+    /// release, and for history and script answers, which the record already includes.
     pub fn of(stored: &stored::Amendment) -> Option<Self> {
         use stored::amendment::What;
         let nothing = Self::default();
@@ -165,11 +167,8 @@ impl Amendment {
             What::PassedOut(number) => Self { passed_out: Some(number), ..nothing },
             What::Recording(reference) => Self { recording: Some(reference), ..nothing },
             What::Notes(notes) => Self { notes: Some(notes), ..nothing },
-            What::Passage(_)
-            | What::WrappedUp(_)
-            | What::ServedOnIsland(_)
-            | What::Script(_)
-            | What::Dismissed(_) => {
+            What::Dismissed(_) => Self { dismissed: true, ..nothing },
+            What::Passage(_) | What::WrappedUp(_) | What::ServedOnIsland(_) | What::Script(_) => {
                 return None;
             }
         })

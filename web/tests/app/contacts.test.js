@@ -125,6 +125,12 @@ test('an unserved customer with an address gets a link to a new e-mail', () => {
   assert.equal(writeUrl(CONTACT), null)
 })
 
+test('a messenger customer is written to in their thread, and never dialled', () => {
+  const thread = {...CONTACT, contact: 'tg.c7', channel: 'message', attributes: {from: '123456789', inbox: 'tg'}}
+  assert.equal(dialUrl(thread, directory), null)
+  assert.equal(writeUrl(thread), '/#reopen=tg.c7')
+})
+
 test('the list to call back covers all days', () => {
   const {period} = new Search(new URLSearchParams('call_back=true&time=today'), directory, ARRIVED)
   assert.equal(Date.parse(period.from), 0)

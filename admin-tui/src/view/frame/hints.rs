@@ -13,7 +13,7 @@ use crate::components::pane::Pane;
 use crate::components::rich_text::{RichText, cells, key_hint, rich};
 use crate::components::text_input::TextInput;
 use crate::components::theme::Tone;
-use crate::data::views::View;
+use crate::data::views::{UNSERVED_COMMAND, View};
 use crate::keymap::actions::{
     BindingScope, CursorMove, KeyAction, KeyBinding, TimelineMove, bindings_for,
 };
@@ -236,6 +236,7 @@ fn hint_rank(model: &Model, binding: &KeyBinding) -> Option<u8> {
         WallDisplay => is_overview.then_some(6),
         Copy => (!is_overview).then_some(6),
         KeyAction::Sort => Some(5),
+        KeyAction::Command(UNSERVED_COMMAND) => Some(8),
         _ if matches!(
             binding.on,
             BindingScope::Anywhere | BindingScope::Lists | BindingScope::SortableLists

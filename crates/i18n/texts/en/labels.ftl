@@ -663,3 +663,7 @@ word-target = target
 word-unknown = unknown
 word-yes = yes
 console-key-add-site = add site
+console-key-dismiss = dismiss
+console-key-follow-up = follow up
+console-key-unserved = unserved
+label-dismissed = dismissed

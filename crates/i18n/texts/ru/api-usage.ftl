@@ -24,6 +24,6 @@ api-usage-session-metadata = команды оператора должны ук
 api-usage-site = эту команду нужно отправлять через Administration.SteerSite
 api-usage-ssh-request = нераспознанный запрос на вход по SSH
 api-usage-steer-agent = SteerAgent принимает только set_ready, set_not_ready и force_log_out
-api-usage-steer-contact = SteerContact принимает только move, remove и overhear
+api-usage-steer-contact = SteerContact принимает только move, remove, dismiss и overhear
 api-usage-upgrade = эту команду нужно отправлять через Administration.FinalizeUpgrade
 api-usage-voicemail = голосовое сообщение нужно отправлять через Voicemails.Deliver

@@ -647,3 +647,7 @@ word-target = цель
 word-unknown = неизвестно
 word-yes = да
 console-key-add-site = добавить площадку
+console-key-dismiss = убрать
+console-key-follow-up = связаться
+console-key-unserved = необслуженные
+label-dismissed = убрано

@@ -24,6 +24,6 @@ api-usage-session-metadata = команди оператора мають вка
 api-usage-site = цю команду слід надсилати через Administration.SteerSite
 api-usage-ssh-request = нерозпізнаний запит на вхід через SSH
 api-usage-steer-agent = SteerAgent приймає лише set_ready, set_not_ready і force_log_out
-api-usage-steer-contact = SteerContact приймає лише move, remove і overhear
+api-usage-steer-contact = SteerContact приймає лише move, remove, dismiss і overhear
 api-usage-upgrade = цю команду слід надсилати через Administration.FinalizeUpgrade
 api-usage-voicemail = голосове повідомлення слід надсилати через Voicemails.Deliver

@@ -647,3 +647,7 @@ word-target = ціль
 word-unknown = невідомо
 word-yes = так
 console-key-add-site = додати майданчик
+console-key-dismiss = вилучити
+console-key-follow-up = зв’язатися
+console-key-unserved = необслужені
+label-dismissed = вилучено

@@ -176,10 +176,19 @@ impl RecordStore {
             }
             _ => return self.look_up_one(query, order, unreadable),
         };
-        let mut pages = Vec::new();
+        let (mut pages, mut query) = (Vec::new(), query.clone());
         for by in keys {
-            let query = RecordQuery { by, ..query.clone() };
-            pages.push(self.look_up_one(&query, order, &mut unreadable)?);
+            query.by = by;
+            let page = self.look_up_one(&query, order, &mut unreadable)?;
+            // The merged page ends where this one does, so the other keys need no records beyond.
+            if let Some(next) = &page.next {
+                let end = cursor_time(next)?;
+                match order {
+                    SearchOrder::OldestFirst => query.to = LogTime(end.0.saturating_add(1)),
+                    SearchOrder::NewestFirst => query.from = end,
+                }
+            }
+            pages.push(page);
         }
         Ok(merge_pages(pages, order, query.limit.clamp(1, PAGE_MAX)))
     }

@@ -361,7 +361,7 @@ impl<RT: AsyncRuntime> Administration for AdministrationService<RT> {
                 }
             }
             _ => {
-                let usage = Some("SteerContact accepts only move, remove and overhear");
+                let usage = Some("SteerContact accepts only move, remove, dismiss and overhear");
                 self.administer_checked(caller, request, reason, command.map(Group::Contact), usage)
                     .await
             }

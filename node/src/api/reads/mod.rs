@@ -164,7 +164,10 @@ impl<RT: AsyncRuntime> Reads for ReadsService<RT> {
     ) -> Result<Response<api::ListRecordsResponse>, Status> {
         let (caller, is_export) = (authenticated_caller(&request)?, access::is_export(&request));
         let omits_history = request.metadata().contains_key(proto::WITHOUT_HISTORY);
-        let request = request.into_inner();
+        let mut request = request.into_inner();
+        if request.ignore_outcomes {
+            request.outcomes.clear();
+        }
         let found = self.closed_contacts(&caller.principal, request.clone(), omits_history).await?;
         access::audit_search(&self.node, &caller, request, is_export, &found).await?;
         Ok(Response::new(found))

@@ -51,12 +51,17 @@ function dialFromLink(workspace) {
   dial(workspace, {number: link.get('call') ?? '', queue: link.get('queue') ?? undefined, onOpen})
 }
 
-/** Handles a link to a new e-mail, `/#write=anna%40example.com`, once the agent's queues are known. @param {Workspace} workspace */
+/** Handles `/#write=anna%40example.com` and `/#reopen=CONTACT`, once the agent's queues are known. @param {Workspace} workspace */
 function writeFromLink(workspace) {
-  const address = new URLSearchParams(location.hash.slice(1)).get('write')
-  if (!address || workspace.ownQueues.length === 0) return
+  const link = new URLSearchParams(location.hash.slice(1))
+  const [address, contact] = [link.get('write'), link.get('reopen')]
+  if (!(address || contact) || workspace.ownQueues.length === 0) return
   history.replaceState(null, '', location.pathname)
-  workspace.perform('write', async () => (await lazy.conversation()).writeTo(workspace, address))
+  workspace.perform('write', async () => {
+    const {reopen, writeTo} = await lazy.conversation()
+    if (address) await writeTo(workspace, address)
+    else if (contact) reopen(workspace, contact)
+  })
 }
 
 /** @param {import('../../core/router.js').ScreenContext} context */

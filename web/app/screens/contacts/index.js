@@ -19,7 +19,7 @@ import {contactsCsv} from './csv.js'
 import {openRecord} from './record.js'
 import {Search} from './search.js'
 import {contactTable} from './table.js'
-import {dismiss, reachButton, strandedBanners} from './unserved.js'
+import {dismiss, playButton, reachButton, strandedBanners} from './unserved.js'
 
 /** The API takes 200 bytes, and Cyrillic letters have two each. */
 const TEXT_LENGTH_MAX = 100
@@ -107,6 +107,7 @@ export async function mount({root, toolbar, signal, user, onLocation}) {
     isOpen: ({contact, closed_ms}) => contact === query.get('contact') && String(closed_ms) === query.get('closed'),
     actions: contact =>
       Boolean(search.filters.call_back) && [
+        playButton(contact),
         user.agent && reachButton(contact, directory),
         hasRole('supervisor') && button(t('contacts-dismiss'), {small: true, onclick: () => dismissEntry(contact)}),
       ],

@@ -1,6 +1,7 @@
 /** The actions and notices of the list of unserved customers. */
 import {openDialog} from '../../components/dialog.js'
 import {field} from '../../components/field.js'
+import {openVoicemail} from '../../components/voicemail.js'
 import {banner, button} from '../../components/widgets.js'
 import {change} from '../../core/api.js'
 import {formatPhone, isolate, joinParts} from '../../core/format.js'
@@ -13,10 +14,13 @@ import {addressOf, customerName} from './contact.js'
  * @typedef {{contact: string, queue: string, site: string, customer: string | null}} StrandedContact
  */
 
+/** Returns whether the contact is a messenger's thread, whose user id may look like a phone number. @param {ListedContact} contact */
+const isMessenger = ({channel, attributes}) => channel === 'message' && Boolean(attributes.inbox)
+
 /** Returns the workspace's click-to-dial link, if the contact has a number. @param {ListedContact} contact @param {Directory} directory */
 export function dialUrl(contact, directory) {
   const call = addressOf(contact).replace(/[\s()-]/g, '')
-  if (!/^\+?\d{3,}$/.test(call)) return null
+  if (isMessenger(contact) || !/^\+?\d{3,}$/.test(call)) return null
   if (directory.entries.queue.get(contact.queue)?.channels?.includes('voice')) {
     return `/#${new URLSearchParams({call, queue: contact.queue})}`
   }
@@ -24,8 +28,9 @@ export function dialUrl(contact, directory) {
   return contact.attributes.voicemail ? `/#${new URLSearchParams({call})}` : null
 }
 
-/** Returns the workspace's link to a new e-mail, if the contact has an address. @param {ListedContact} contact */
+/** Returns the workspace's link to a messenger's thread, or to a new e-mail if the contact has an address. @param {ListedContact} contact */
 export function writeUrl(contact) {
+  if (isMessenger(contact)) return `/#${new URLSearchParams({reopen: contact.contact})}`
   const write = [addressOf(contact), contact.attributes.claimed_email].find(it => it && /^[^\s@]+@[^\s@]+$/.test(it))
   return write ? `/#${new URLSearchParams({write})}` : null
 }
@@ -36,6 +41,17 @@ export function reachButton(contact, directory) {
   if (call) return button(t('contacts-call'), {href: call, icon: 'phone', small: true})
   return write && button(t('contacts-write'), {href: write, icon: 'mail', small: true})
 }
+
+/** Returns the button that plays the contact's voicemail, if it is one. @param {ListedContact} contact */
+export const playButton = contact =>
+  contact.channel === 'message' &&
+  Boolean(contact.attributes.voicemail) &&
+  button(t('voicemail-play'), {
+    icon: 'voicemail',
+    iconOnly: true,
+    small: true,
+    onclick: () => openVoicemail(contact.contact, customerName(contact)),
+  })
 
 /** Asks for a reason, and dismisses an entry. Resolves to whether it was dismissed. @param {ListedContact} contact @param {AbortSignal} signal */
 export const dismiss = (contact, signal) =>

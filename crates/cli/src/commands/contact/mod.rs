@@ -3,6 +3,7 @@
 mod actions;
 mod dismiss;
 mod explain;
+mod follow_up;
 mod list;
 mod offer;
 mod show;
@@ -17,6 +18,7 @@ use serde::Serialize;
 
 use self::actions::{ContactMoveArgs, ContactRemoveArgs};
 use self::dismiss::ContactDismissArgs;
+use self::follow_up::ContactFollowUpArgs;
 use self::list::ContactListArgs;
 use self::offer::CurrentOffer;
 use crate::failure::{CommandOutput, Failure};
@@ -41,6 +43,8 @@ pub enum ContactVerb {
     Move(ContactMoveArgs),
     /// Reject an unanswered contact and remove it from its queue.
     Remove(ContactRemoveArgs),
+    /// Call a closed contact's customer from your agent phone, or open a reply in your workspace.
+    FollowUp(ContactFollowUpArgs),
     /// Dismiss unserved customers from the list to call back.
     Dismiss(ContactDismissArgs),
 }
@@ -76,6 +80,7 @@ impl Noun for ContactVerb {
             Self::List(_) | Self::Show(_) | Self::Explain(_) => Effect::Read,
             Self::Move(args) => Effect::for_dry_run(args.consent.dry_run),
             Self::Remove(args) => Effect::for_dry_run(args.consent.dry_run),
+            Self::FollowUp(args) => Effect::for_dry_run(args.dry_run),
             Self::Dismiss(args) => Effect::for_dry_run(args.consent.dry_run),
         }
     }
@@ -96,6 +101,7 @@ impl Noun for ContactVerb {
             Self::Explain(args) => explain::run(options, args).map(CommandOutput::from),
             Self::Move(args) => actions::move_to_queue(options, args, terminal, out),
             Self::Remove(args) => actions::remove(options, args, terminal, out),
+            Self::FollowUp(args) => follow_up::run(options, args).map(CommandOutput::from),
             Self::Dismiss(args) => dismiss::run(options, args, terminal, out),
         }
     }

@@ -211,6 +211,20 @@ mod tests {
     }
 
     #[test]
+    fn closed_contact_shows_its_dismissal() {
+        let node = TestNode::start();
+        let records = vec![stored::ContactRecord { contact: "c-1".into(), ..Default::default() }];
+        let what = Some(stored::amendment::What::Dismissed(true));
+        let amendments = vec![stored::Amendment { contact: "c-1".into(), what }];
+        node.state().canned.contact =
+            Some(api::GetContactResponse { records, amendments, ..Default::default() });
+        let text = node.run(&["contact", "show", "c-1"]).assert_ok().out;
+        assert!(text.contains("dismissed  from the list to call back"), "{text}");
+        let json = node.run(&["contact", "show", "c-1", "-o", "json"]).assert_ok().json();
+        assert_eq!(json["amendments"][0]["dismissed"], true);
+    }
+
+    #[test]
     fn live_contact_shows_history_and_notes() {
         use stored::moment::{Offered, What};
         let node = TestNode::start();

@@ -53,6 +53,7 @@ const LINES: &[(&str, Effect)] = &[
     ("contact explain c-1", Effect::Read),
     ("contact move c-1 --to general", Effect::Change),
     ("contact remove c-1", Effect::Change),
+    ("contact follow-up c-1", Effect::Change),
     ("contact dismiss c-1", Effect::Change),
     ("message list c-1", Effect::Read),
     ("message search refund", Effect::Read),

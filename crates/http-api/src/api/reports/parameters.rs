@@ -189,7 +189,11 @@ pub(super) fn records_request(query: &Query) -> Result<api::ListRecordsRequest, 
     }
     let outcome = query.text("outcome").map(parse_outcome).transpose()?;
     let unreached = query.parse_bool("call_back")?;
-
+    let ignore_outcomes = unreached && outcome.is_none();
+    let outcomes = match ignore_outcomes {
+        true => labels::CALL_BACK_OUTCOMES.map(i32::from).into(),
+        false => outcome.into_iter().collect(),
+    };
     let counted_as = query.text("counted_as").map(parse_counted_as).transpose()?;
     let usual_days = counted_as.is_some_and(labels::depends_on_days).then_some(REPEAT_DAYS);
     let repeat_days = parse_days(query, "repeat_days", REPEAT_DAYS_MAX)?;
@@ -199,7 +203,8 @@ pub(super) fn records_request(query: &Query) -> Result<api::ListRecordsRequest, 
         queue: parse_id(query, "queue", QueueId::new)?,
         agent: parse_id(query, "agent", AgentId::new)?,
         site: parse_id(query, "site", SiteId::new)?,
-        outcomes: outcome.into_iter().collect(),
+        outcomes,
+        ignore_outcomes,
         live: unreached && query.cursor().is_none(),
         channel: query.text("channel").map(parse_channel).transpose()?,
         page_size,
@@ -285,12 +290,14 @@ mod tests {
             let query =
                 Query::parse(Some(query), &["call_back", "outcome"].map(Parameter::internal))
                     .expect("parameters");
-            records_request(&query).map(|wanted| (wanted.unreached, wanted.outcomes))
+            records_request(&query).map(|it| (it.unreached, it.ignore_outcomes, it.outcomes))
         };
-        assert_eq!(wanted(""), Ok((false, vec![])));
-        use stored::Outcome::Flushed;
-        assert_eq!(wanted("call_back=true"), Ok((true, vec![])));
-        assert_eq!(wanted("call_back=true&outcome=flushed"), Ok((true, vec![Flushed.into()])));
+        assert_eq!(wanted(""), Ok((false, false, vec![])));
+        use stored::Outcome::{Abandoned, Busy, LostIngress, Orphaned};
+        // Only a node of release 0.1.6 applies these.
+        let fallback = [Abandoned, LostIngress, Orphaned].map(i32::from);
+        assert_eq!(wanted("call_back=true"), Ok((true, true, fallback.into())));
+        assert_eq!(wanted("call_back=true&outcome=busy"), Ok((true, false, vec![Busy.into()])));
         assert!(wanted("call_back=yes").is_err());
     }
 

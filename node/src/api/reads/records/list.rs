@@ -109,6 +109,11 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
             || request.customer.is_none()
                 && (self.awaits_hang_ups_before(time.end) || self.awaits_calls_before(time.end));
         let (records, state) = (self.records.clone(), self.node.state().clone());
+        // The cache holds for the default definition, and is of no use for one customer or agent.
+        let is_cached = request.unreached
+            && request.outcomes.is_empty()
+            && matches!(wanted.by, SearchKey::AnyFlag(..));
+        let settled = is_cached.then(|| self.settled_periods.clone());
         let scan = self.scan_in(
             pool,
             Viewer::Caller(caller),
@@ -166,7 +171,10 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
                     window,
                     now,
                 });
-                let unreached = request.unreached.then(|| UnreachedFilter::new(customers(), board));
+                let unreached = request.unreached.then(|| {
+                    UnreachedFilter::new(customers(), board)
+                        .including_unanswered(!request.outcomes.is_empty())
+                });
                 let is_shown = |record: &ContactRecord| {
                     (request.consultations || record.consult_of.is_none())
                         && visible_scope.is_record_visible(record)
@@ -238,6 +246,13 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
                             contact_at,
                         )?
                     }
+                } else if let (Some(settled), Some(unreached)) = (&settled, &unreached) {
+                    let is_open = |logged: &LoggedRecord| {
+                        unreached.is_open(logged, |it| Ok(is_settled(&view.amendments(it)?)))
+                    };
+                    settled
+                        .for_board(board)
+                        .read_page(&records, &recent, wanted, is_open, contact_at)?
                 } else {
                     let mut failure = None;
                     let pick = |logged: &LoggedRecord| {

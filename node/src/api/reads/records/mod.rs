@@ -11,5 +11,6 @@ pub(crate) mod read_audit;
 pub(crate) mod repeats;
 pub(crate) mod search;
 pub(crate) mod service_status;
+pub(crate) mod settled_periods;
 pub(crate) mod text_search;
 pub(crate) mod unreached;

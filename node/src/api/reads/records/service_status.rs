@@ -65,11 +65,12 @@ impl ServiceStatus {
     }
 }
 
-/// Returns index flags of which every unserved contact has at least one.
+/// Returns index flags of which every unserved contact has at least one. The frequent flags come
+/// first, which lets a search read fewer records for the others.
 pub(super) fn unserved_flags() -> Vec<ContactFlag> {
     let outcomes = UNSERVED_OUTCOMES.into_iter().chain([Outcome::Discarded]);
     let channels = [Channel::Message, Channel::Chat].map(ContactFlag::Channel);
-    outcomes.map(ContactFlag::Ended).chain(channels).collect()
+    channels.into_iter().chain(outcomes.map(ContactFlag::Ended)).collect()
 }
 
 /// Returns whether a contact's `amendments` show that it was dismissed, or served on an island.

@@ -26,6 +26,7 @@ use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 use tonic::Status;
 
 use crate::api::auth::permissions::{READER_ROLES, STATS_READER_ROLES, scope_of};
+use crate::api::reads::records::settled_periods::SettledPeriodsCache;
 use crate::errors;
 use crate::island::Islands;
 use crate::node::Node;
@@ -90,18 +91,19 @@ pub struct ReadsService<RT: AsyncRuntime> {
     scan_permits: [Arc<Semaphore>; 4],
     pub(super) report_permits: Arc<Semaphore>,
     pub(super) preview_permits: Arc<Semaphore>,
+    pub(super) settled_periods: Arc<SettledPeriodsCache>,
 }
 
 impl<RT: AsyncRuntime> Clone for ReadsService<RT> {
     fn clone(&self) -> Self {
-        let Self { node, records, islands, scan_permits, report_permits, preview_permits } = self;
         Self {
-            node: node.clone(),
-            records: records.clone(),
-            islands: islands.clone(),
-            scan_permits: scan_permits.clone(),
-            report_permits: report_permits.clone(),
-            preview_permits: preview_permits.clone(),
+            node: self.node.clone(),
+            records: self.records.clone(),
+            islands: self.islands.clone(),
+            scan_permits: self.scan_permits.clone(),
+            report_permits: self.report_permits.clone(),
+            preview_permits: self.preview_permits.clone(),
+            settled_periods: self.settled_periods.clone(),
         }
     }
 }
@@ -117,7 +119,15 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
         ]
         .map(turns);
         let (report_permits, preview_permits) = (turns(1), turns(1));
-        Self { node, records, islands: None, scan_permits, report_permits, preview_permits }
+        Self {
+            node,
+            records,
+            islands: None,
+            scan_permits,
+            report_permits,
+            preview_permits,
+            settled_periods: Arc::default(),
+        }
     }
 
     /// Sets this node's islands, so that reads report their not yet merged records as missing.

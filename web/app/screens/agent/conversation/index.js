@@ -4,7 +4,7 @@ import {loadMessages} from '../../../core/i18n.js'
 
 export {Conversation} from './conversation.js'
 export {openInbox} from './inbox.js'
-export {writeTo} from './write-link.js'
+export {reopen, writeTo} from './write-link.js'
 export {openVoicemail} from '../../../components/voicemail.js'
 export {openTranscript} from './past-transcript.js'
 

@@ -179,7 +179,11 @@ impl ContactsArgs {
     /// Builds the query, without its paging.
     fn request(&self, clock: &CentreClock) -> api::ListRecordsRequest {
         let (from_ms, to_ms) = clock.range(&self.time);
-        let outcomes = self.outcomes.iter().map(|it| (*it).into()).collect();
+        let ignore_outcomes = self.call_back && self.outcomes.is_empty();
+        let outcomes = match ignore_outcomes {
+            true => client::labels::CALL_BACK_OUTCOMES.map(i32::from).into(),
+            false => self.outcomes.iter().map(|it| (*it).into()).collect(),
+        };
         let has_days = self.counted_as.is_some_and(client::labels::depends_on_days);
         api::ListRecordsRequest {
             linearizable: self.read.linearizable,
@@ -193,6 +197,7 @@ impl ContactsArgs {
             outcomes,
             channel: self.channel.map(Into::into),
             unreached: self.call_back,
+            ignore_outcomes,
             live: self.call_back && self.file.file.is_none(),
             counted_as: self.counted_as.map(Into::into),
             repeat_days: self.repeat_days.or(has_days.then_some(REPEAT_DAYS)),
@@ -330,7 +335,16 @@ impl RecordRow {
         until.saturating_sub(contact.entered_queue_ms)
     }
 
+    /// Returns the human-readable outcome.
+    fn outcome_text(&self) -> String {
+        match self.record.has_left_flow() {
+            true => tr!("outcome-left-flow").to_owned(),
+            false => text(&self.record.contact.outcome.0).into_owned(),
+        }
+    }
+
     fn search_hit(self) -> SearchHit {
+        let state_text = self.outcome_text();
         let (waited_ms, Record { contact, attributes, .. }) = (self.waited_ms(), self.record);
         let ClosedContact { channel, queue, agent, outcome, arrived_ms, talk_ms, .. } = contact;
         SearchHit {
@@ -339,6 +353,7 @@ impl RecordRow {
             agent,
             waited_ms: Some(waited_ms),
             talk_ms: Some(talk_ms),
+            state_text,
             ..SearchHit::contact(&self.contact, &channel.0, &attributes).with_state(&outcome.0)
         }
     }
@@ -479,10 +494,7 @@ impl ContactRecords {
                 recorded.record.contact.queue.clone(),
                 duration(recorded.waited_ms()),
                 recorded.contact.clone(),
-                match recorded.record.has_left_flow() {
-                    true => tr!("outcome-left-flow").to_owned(),
-                    false => text(&recorded.record.contact.outcome.0).into_owned(),
-                },
+                recorded.outcome_text(),
             ]);
         }
         for live in &self.stranded {
