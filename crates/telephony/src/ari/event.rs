@@ -33,9 +33,15 @@ pub enum Event {
         /// The channel whose state changed, with its new state.
         channel: Channel,
     },
-    /// The party on a channel hung up.
+    /// The party on a channel hung up, or Asterisk is ending the channel.
     ChannelHangupRequest {
         channel: Channel,
+        /// Whether Asterisk itself is ending the channel.
+        #[serde(default)]
+        soft: bool,
+        /// The Q.850 cause or, if `soft`, one of Asterisk's `AST_SOFTHANGUP_…` flags.
+        #[serde(default)]
+        cause: i64,
     },
     /// A channel was destroyed.
     ChannelDestroyed {

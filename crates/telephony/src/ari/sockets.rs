@@ -37,6 +37,9 @@ const ECHO_REQUEST_ID: u64 = 0;
 /// Any of them can take over the application.
 const TAKEOVER_WINDOW: Duration = Duration::from_secs(10);
 
+/// `AST_SOFTHANGUP_SHUTDOWN`, the cause with which a stopping Asterisk ends all its channels.
+const SHUTDOWN_CAUSE: i64 = 4;
+
 pub(super) type Socket = WebSocketStream<TcpStream>;
 
 /// Timeouts for the connection to Asterisk.
@@ -184,6 +187,9 @@ impl Sockets {
                                 let why = "superseded by an earlier connection attempt";
                                 return Some(why.to_owned());
                             }
+                            Some(AriMessage::Event(event)) if is_shutdown(&event) => {
+                                return self.wait_for_shutdown(incoming_tx).await;
+                            }
                             Some(parsed) => {
                                 let number = parsed.response_number();
                                 incoming_tx.send(parsed).await.ok()?;
@@ -215,6 +221,27 @@ impl Sockets {
                 return Some(error.to_string());
             }
         }
+    }
+
+    /// Reports the connection as lost, and discards all messages until Asterisk closes it. The calls
+    /// that a shutdown ends are thus interrupted, as in a crash, instead of abandoned or handled.
+    ///
+    /// Returns like [`run_loop`](Self::run_loop). The wait is bounded, because a shutdown can be aborted.
+    async fn wait_for_shutdown(
+        &mut self,
+        incoming_tx: &mpsc::Sender<AriMessage>,
+    ) -> Option<String> {
+        let why = "Asterisk is shutting down".to_owned();
+        let lost = AriMessage::Disconnected { why: why.clone(), has_exited: false };
+        incoming_tx.send(lost).await.ok()?;
+        let limit = self.timeouts.response;
+        let closed = async {
+            while let Some((_, Some(Ok(message)))) = self.streams.next().await
+                && !message.is_close()
+            {}
+        };
+        _ = timeout(limit, closed).await;
+        Some(why)
     }
 
     /// Checks whether Asterisk has hung with its websockets still open. If so, returns a
@@ -300,6 +327,10 @@ impl Sockets {
         }
         self.send_deferred().await
     }
+}
+
+fn is_shutdown(event: &Event) -> bool {
+    matches!(event, Event::ChannelHangupRequest { soft: true, cause: SHUTDOWN_CAUSE, .. })
 }
 
 /// Parses an ARI websocket message. Returns `None` if it is malformed or of no use to the

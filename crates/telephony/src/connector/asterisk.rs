@@ -258,7 +258,7 @@ impl Connector {
                 }
                 self.with_owner(&channel.id, |call, id| call.on_channel_state(id, is_up));
             }
-            Event::ChannelHangupRequest { channel } | Event::StasisEnd { channel } => {
+            Event::ChannelHangupRequest { channel, .. } | Event::StasisEnd { channel } => {
                 self.on_stasis_end(&channel);
                 self.on_flow_caller_gone(&channel.id);
                 self.unowned.feature_codes.remove(&channel.id);

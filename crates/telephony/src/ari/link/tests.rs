@@ -139,6 +139,38 @@ async fn silent_asterisk_triggers_reconnect() {
 }
 
 #[tokio::test]
+async fn shutdown_hides_its_hang_ups() {
+    let shuts_down = |mut socket: Socket| async move {
+        for (id, soft, cause) in [("left", false, 4), ("ended", true, 32), ("cut", true, 4)] {
+            for kind in ["ChannelHangupRequest", "StasisEnd"] {
+                let event =
+                    json!({ "type": kind, "channel": { "id": id }, "soft": soft, "cause": cause });
+                // The link may have been dropped.
+                let _ = socket.send(Message::text(event.to_string())).await;
+            }
+        }
+        pending::<()>().await
+    };
+    let timeouts = AriTimeouts { response: SHORT_TIMEOUT, ..LONG_TIMEOUTS };
+    let mut link = AriLink::open_with(mock_asterisk(shuts_down).await, timeouts);
+    assert!(matches!(link.next().await, AriMessage::Connected));
+    let mut ended = Vec::new();
+    // The mock never exits, as after `core abort shutdown`, so the link reconnects.
+    loop {
+        match link.next().await {
+            AriMessage::Event(event) => {
+                if let Event::StasisEnd { channel } = *event {
+                    ended.push(channel.id);
+                }
+            }
+            AriMessage::Disconnected { why, .. } => assert_eq!(why, "Asterisk is shutting down"),
+            _ => break,
+        }
+    }
+    assert_eq!(ended, ["left", "ended"]);
+}
+
+#[tokio::test]
 async fn unanswered_list_request_drops_connection() {
     let hangs = |socket: Socket| respond(socket, |path| path != "channels");
     let mut link = AriLink::open_with(

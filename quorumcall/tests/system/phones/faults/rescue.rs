@@ -47,6 +47,10 @@ phone = "dana"
 queues = { support = 1 }
 "#;
 
+/// For tests whose interrupted calls must stay stranded, however slow the machine is.
+pub(super) const KYIV_WITHOUT_RESCUE: &str =
+    "[[site]]\nid = 'kyiv'\nname = 'kyiv'\nisland = 'never'\nrescue_after = 'never'\n";
+
 /// How long the carrier waits for any response from a site before it tries the next.
 const FAILOVER_TIMEOUT: Duration = Duration::from_secs(3);
 
@@ -156,8 +160,7 @@ fn wait_for_interrupted(centre: &PhoneFixture, count: usize) {
 }
 
 fn rescue_kyiv(centre: &PhoneFixture) {
-    let rescue =
-        ["site", "failover", "kyiv", "--unplanned", "--callback", "--yes", "--reason", "fire"];
+    let rescue = ["site", "failover", "kyiv", "--unplanned", "--yes", "--reason", "fire"];
     centre.operator().retry_until(&rescue, |output| output.status.success());
 }
 
@@ -295,6 +298,7 @@ fn wait_until_restart_is_distinguishable(centre: &PhoneFixture) {
 /// caller 1 waits. Both redial after the new caller 2, and are served first.
 async fn redial_after_crash(name: &str, with_connector: bool) {
     let centre = PhoneFixture::bootstrap_with(name, CENTRE);
+    centre.apply(KYIV_WITHOUT_RESCUE);
     let mut pbxs = [Asterisk::start(Config::new("kyiv", 1).phone("anna", "201"))];
     let mut connector = centre.start_connector("kyiv", &pbxs[0]);
     let (carrier, anna) = (Carrier::new(&pbxs), pbxs[0].phone("anna"));

@@ -11,6 +11,7 @@ use acd::ids::{ContactId, PrincipalId, QueueId};
 use client::Client;
 use phone_lab::{Asterisk, Dial, with_asterisk};
 
+use super::rescue::KYIV_WITHOUT_RESCUE;
 use crate::phones::fixture::PhoneFixture;
 use crate::phones::{connect_call, kyiv_config};
 use crate::sites::TEST_TIMEOUT;
@@ -54,8 +55,7 @@ fn hang_ups_during_outage_are_reconciled() {
         connector.start();
         annas.until_ended().await;
 
-        // An administrator restarts Asterisk, which may exit before it has reported the hang-ups.
-        // The redial then closes the interrupted contact.
+        // An administrator restarts Asterisk, which interrupts the call. The redial replaces it.
         let call_from_oleh = async || {
             let call = oleh.dial(Dial::to("600").from("+380441234567"));
             let rings = anna.next_incoming_call().await;
@@ -64,11 +64,15 @@ fn hang_ups_during_outage_are_reconciled() {
             (call, rings)
         };
         let (olehs, annas) = call_from_oleh().await;
+        let interrupted = centre.wait_for_only_contact();
+        centre.wait_for_stage(&interrupted, "connected");
         kyiv.stop();
         olehs.until_ended().await;
         annas.until_ended().await;
         kyiv.boot();
+        connector.wait_for_log("reported a call that was lost with its Asterisk");
         let (olehs, annas) = call_from_oleh().await;
+        assert_eq!(centre.wait_until_closed(&interrupted).0, "redialled");
         olehs.hang_up();
         annas.until_ended().await;
         centre.wait_for_no_contacts();
@@ -96,6 +100,7 @@ fn hang_ups_during_outage_are_reconciled() {
 fn call_lost_with_asterisk_is_not_offered_again() {
     with_asterisk(async || {
         let centre = PhoneFixture::bootstrap_centre("lost-call");
+        centre.apply(KYIV_WITHOUT_RESCUE);
         let mut kyiv = Asterisk::start(kyiv_config());
         let connector = centre.start_connector("kyiv", &kyiv);
         let (anna, ann, oleh) = (kyiv.phone("anna"), kyiv.caller("ann"), kyiv.caller("oleh"));
