@@ -25,10 +25,6 @@ impl Site {
         Self::ALL[(self as usize + 1) % 3]
     }
 
-    pub fn has_island_mode(self) -> bool {
-        self != Self::Dnipro
-    }
-
     pub fn others(self) -> [Self; 2] {
         [self.next(), self.next().next()]
     }
@@ -127,7 +123,8 @@ impl FromStr for Fault {
     }
 }
 
-/// Returns the seed's faults, which take about `seconds` with their preparation and recovery.
+/// Returns the seed's faults, which take about `seconds` with their preparation. Each rescue or return
+/// of a site adds the product's default delay.
 pub fn faults(seed: u64, seconds: u64) -> Vec<Fault> {
     use FaultKind::*;
     const OVERHEAD_SECONDS: u64 = 20;

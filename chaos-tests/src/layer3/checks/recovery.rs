@@ -90,11 +90,10 @@ impl Checker<'_> {
         }
     }
 
-    /// Checks that a partitioned site with island mode serves its waiting callers.
+    /// Checks that a partitioned site serves its waiting callers.
     pub(super) fn check_island(&mut self, injected: &InjectedFault) {
         let (fault, due_ms) = (injected.fault, injected.started_ms + STALL_MAX_MS);
         if fault.kind == FaultKind::Partition
-            && fault.site.has_island_mode()
             && due_ms < injected.repair_ms
             && first_answer_ms(self.ledger, injected).is_some_and(|at_ms| at_ms > due_ms)
         {

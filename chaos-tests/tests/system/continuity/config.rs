@@ -45,13 +45,8 @@ pub fn centre(sites: &[Site]) -> String {
     let home = sites[0];
     let mut text = include_str!("centre.toml").replace("HOME", &home.to_string());
     for &site in sites {
-        let island = if site.has_island_mode() { "10s" } else { "never" };
-        let timers = match super::has_default_settings() {
-            true => String::new(),
-            false => format!("island = '{island}'\nreturn_after = '3s'\nrescue_after = '15s'\n"),
-        };
         text += &format!(
-            "[[site]]\nid = '{site}'\nname = '{site}'\n{timers}\
+            "[[site]]\nid = '{site}'\nname = '{site}'\n\
              [[principal]]\nid = 'pbx-{site}'\nroles = ['ingress', 'gateway']\nsite = '{site}'\n"
         );
         for (index, queue) in AGENT_QUEUES.iter().enumerate() {

@@ -32,7 +32,8 @@ use self::centre::Centre;
 use self::workload::{Workload, WorkloadState};
 
 const TEST_TIMEOUT: Duration = Duration::from_secs(120);
-/// With [`CI_SECONDS`], this seed draws a power cut and a restore.
+/// The fault of a run without a seed: a site reboots, and its callers are rescued unattended.
+const CI_FAULT: &str = "power-cut:kyiv:5";
 const CI_SEED: u64 = 55;
 const CI_SECONDS: u64 = 55;
 
@@ -45,10 +46,6 @@ fn customers_ledger_agrees_with_the_reports() {
         let reports = serde_json::from_slice(&read("reports.json")).unwrap();
         let forgotten = forgotten_customers(&ledger, &reports);
         assert!(forgotten.is_empty(), "forgotten: {forgotten:?}; see {}", dir.display());
-        if has_default_settings() {
-            // The other checks assume the shortened timers.
-            return assert_coverage(&ledger);
-        }
         let violations = check(&ledger, &reports);
         violations.iter().for_each(|violation| println!("{violation}"));
         let confirmed_rows = report_matrix_rows(&ledger);
@@ -57,11 +54,6 @@ fn customers_ledger_agrees_with_the_reports() {
         let required = number("QUORUMCALL_MATRIX_ROWS", 0) as usize;
         assert!(confirmed_rows.len() >= required, "only {confirmed_rows:?} are confirmed");
     });
-}
-
-/// Returns whether the sites keep their default settings for rescue, island mode and return.
-fn has_default_settings() -> bool {
-    number("QUORUMCALL_DEFAULTS", 0) == 1
 }
 
 /// Reads a number from the environment variable `name`.
@@ -87,7 +79,8 @@ fn run() -> PathBuf {
     let seconds = number("QUORUMCALL_SECONDS", CI_SECONDS);
     let faults: Vec<Fault> = match env::var("QUORUMCALL_FAULTS") {
         Ok(list) => list.split(',').map(|it| it.parse().expect("QUORUMCALL_FAULTS")).collect(),
-        Err(_) => plan::faults(seed, seconds),
+        Err(_) if env::var_os("QUORUMCALL_SEED").is_some() => plan::faults(seed, seconds),
+        Err(_) => vec![CI_FAULT.parse().unwrap()],
     };
     let dir = test_support::folder(env!("CARGO_TARGET_TMPDIR"), &format!("continuity-{seed}"));
     let list: Vec<_> = faults.iter().map(Fault::to_string).collect();

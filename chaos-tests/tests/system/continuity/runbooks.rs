@@ -1,4 +1,4 @@
-//! The operator's procedures, as the manual describes them.
+//! The operator's procedures, as the manual describes them. No other fault needs a command.
 
 use std::fs;
 use std::time::Duration;
@@ -16,8 +16,8 @@ use super::{TEST_TIMEOUT, now_ms, poll_for, sleep_ms, wait_until};
 const ARCHIVE: &str = "s3://backups/centre";
 /// How long the operator reviews restored work, during which none of it may reach a customer.
 const REVIEW_MS: u64 = 5_000;
-/// `orphan_after` in `centre.toml`.
-const ORPHAN_AFTER: Duration = Duration::from_secs(150);
+/// The default of `orphan_after`.
+const ORPHAN_AFTER: Duration = Duration::from_secs(600);
 
 /// An older backup to restore, and a newer one that has saved the list of objections.
 pub struct Backups {
@@ -108,7 +108,7 @@ impl Workload<'_, '_> {
     /// Follows `docs/operate/site-removal.md`, for a destroyed site.
     pub fn remove_site(self, site: Site) {
         let centre = self.centre;
-        centre.change(&format!("site failover {site} --unplanned --callback"));
+        centre.change(&format!("site failover {site} --unplanned"));
         let node_ids = || {
             let status = centre.query("cluster status --linearizable");
             let nodes =
