@@ -50,7 +50,8 @@ pub enum HaltReason {
     /// The cluster has removed this node.
     #[error(
         "this node was removed from the cluster, or its certificate was revoked. Node IDs are \
-         never reused: to bring this machine back, rejoin with an empty data directory"
+         never reused: to bring this machine back, empty its data directory except for `island`, \
+         and rejoin. The new node merges any calls from island mode"
     )]
     Removed,
     /// A log entry is missing.

@@ -38,7 +38,8 @@ impl SiteDirectory {
         let path = std::path::absolute(&path).map_err(|error| file_failure(&path, error))?;
         let _lock = lock(&path)?;
         let stored = read_settings(&path)?;
-        let previous = stored.clone().map_or_else(|| initial_settings(&path), Ok)?;
+        let previous =
+            stored.clone().map_or_else(|| initial_settings(&path, join.is_some()), Ok)?;
         let mut settings = previous.clone();
         match join {
             Some(join) => join.update_settings(&mut settings, args, &path.join(NODE_DIR))?,
@@ -144,8 +145,9 @@ impl SiteDirectory {
     }
 }
 
+/// Returns whether a node's directory holds anything but the islands of a removed node.
 pub fn has_files(dir: &Path) -> bool {
-    fs::read_dir(dir).is_ok_and(|mut entries| entries.next().is_some())
+    node::dir::is_empty(dir, &[node::dir::ISLANDS]).is_ok_and(|is_empty| !is_empty)
 }
 
 fn default_path() -> Option<PathBuf> {
@@ -172,8 +174,8 @@ fn lock(path: &Path) -> Result<File, Failure> {
 }
 
 /// Returns the settings for a directory without `serve.toml`, which must be empty or hold a
-/// restored node.
-fn initial_settings(path: &Path) -> Result<SiteSettings, Failure> {
+/// restored node. A joining site may also hold a removed node's islands, which its node merges.
+fn initial_settings(path: &Path, is_joining: bool) -> Result<SiteSettings, Failure> {
     let file = path.join(NODE_DIR).join(CONFIG_FILE);
     if file.exists() {
         let NodeConfig { site, listen, address, .. } =
@@ -184,8 +186,9 @@ fn initial_settings(path: &Path) -> Result<SiteSettings, Failure> {
     let entries = fs::read_dir(path).and_then(Iterator::collect::<io::Result<Vec<_>>>);
     let is_unrelated = |entry: &fs::DirEntry| {
         let name = entry.file_name();
+        let has_only_islands = is_joining && name == NODE_DIR && !has_files(&entry.path());
         // An interrupted write of the settings leaves a temporary file.
-        name != "lost+found" && !name.to_string_lossy().contains(SETTINGS_FILE)
+        !has_only_islands && name != "lost+found" && !name.to_string_lossy().contains(SETTINGS_FILE)
     };
     if entries.map_err(|error| file_failure(path, error))?.iter().any(is_unrelated) {
         let why = tr!("serve-directory-not-empty", dir = path.display());
@@ -220,4 +223,20 @@ pub fn in_use_failure(path: &Path) -> Failure {
 pub fn file_failure(path: &Path, error: impl Display) -> Failure {
     let why = format!("{}: {}", path.display(), localise_or_quote(&error.to_string()));
     failure(why, tr!("serve-file-remedy"))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_a_joining_site_keeps_the_islands_of_a_removed_node() {
+        let dir = tempfile::tempdir().unwrap();
+        let node_dir = dir.path().join(NODE_DIR);
+        fs::create_dir_all(node_dir.join(node::dir::ISLANDS)).unwrap();
+        let is_usable = |is_joining| initial_settings(dir.path(), is_joining).is_ok();
+        assert_eq!([true, false].map(is_usable), [true, false]);
+        fs::create_dir(node_dir.join("log")).unwrap();
+        assert!(!is_usable(true));
+    }
 }
