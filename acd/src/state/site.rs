@@ -182,14 +182,6 @@ impl Site {
         !self.state.is_out() || self.is_local_only(level)
     }
 
-    /// Returns whether the site's agents may be or may have been working in island mode. Unlike
-    /// `may_be_island`, this also holds for a lost site whose callers' queue positions are no
-    /// longer kept.
-    pub(crate) fn may_have_served(&self, now: LogTime) -> bool {
-        let is_lost = self.state == SiteState::Lost && self.options.island.is_some();
-        is_lost || self.may_be_island(now)
-    }
-
     /// Returns the failed voice links that affect this site's contacts on `channel`.
     pub(crate) fn failed_links(&self, channel: Channel, level: u32) -> &[CutOff] {
         if channel.needs_bridging() || level < level::CALLER_CONTINUITY {

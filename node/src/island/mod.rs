@@ -221,7 +221,7 @@ impl<RT: AsyncRuntime> Islands<RT> {
     pub fn start_delay(&self, node: &Node<RT>) -> Option<Duration> {
         let Millis(set) = {
             let view = node.state().view();
-            view.centre().site(&site_of(node)?)?.options.island?
+            view.centre().island_delay(view.centre().site(&site_of(node)?)?)?
         };
         Some(Duration::from_millis(set).max(self.shared.lost_delay + START_DELAY_MIN))
     }

@@ -204,7 +204,13 @@ fn report_accounts_for_every_interrupted_caller() {
     operator.watch_until(&REPORT, |it| it["totals"]["by_outcome"]["open"]["contacts"] == 4);
     kyiv.call("second-try", "support", Some(2));
     wait_for_contacts(&operator, "queued", 1);
+    let is_alarming = |list: &Value| {
+        let mut alarms = list["alarms"].as_array().into_iter().flatten();
+        alarms.any(|alarm| alarm["id"] == "callers-interrupted:dnipro")
+    };
+    operator.watch_until(&["alarm", "list"], is_alarming);
     operator.run_ok(&["site", "failover", "dnipro", "--unplanned", "--reason", "fire", "--yes"]);
+    operator.watch_until(&["alarm", "list"], |list| !is_alarming(list));
     let expected = json!([
         ["redials", "redialled", "handled"],
         ["talks", "called-back", "handled"],

@@ -5,16 +5,23 @@ use std::io::ErrorKind;
 use std::net::TcpListener;
 use std::path::Path;
 
+use acd::channel::Channel;
+use acd::codec::encode_submission;
+use acd::command::{ContactCommand, Enqueue, Submission};
+use acd::ids::{ContactId, QueueId};
+use acd::text::Attributes;
+use client::{Client, Identity};
 use proto::files::Output;
 use serde_json::{Value, json};
 use test_support::ClusterPermit;
+use tokio::runtime::Runtime;
 
 use crate::common::served_site::{ServedSite, printed_link};
 use crate::http::{HttpResponse, send};
 use crate::orchestrated::Process;
 use crate::serve::assert_fails;
 use crate::web_user::PASSWORD;
-use crate::world::{reserve_address, wait_until};
+use crate::world::{TEST_TIMEOUT, json as parsed, reserve_address, wait_until};
 
 const SECRET: &str = "only-gateways-know-this";
 
@@ -95,6 +102,27 @@ fn contains_secret(path: &Path) -> bool {
     }
 }
 
+/// Checks that the web app's action turns an interrupted call of the site `main` into a callback.
+fn check_rescue(site: &ServedSite, admin: &Admin) {
+    let identity = Identity::load(&site.path("gateway.identity")).unwrap();
+    let runtime = Runtime::new().unwrap();
+    let _inside = runtime.enter();
+    let client = Client::new(&identity, std::slice::from_ref(&site.node), TEST_TIMEOUT).unwrap();
+    let submit = |command: ContactCommand| {
+        let submission = Submission::new(identity.principal.clone(), command.into());
+        runtime.block_on(client.submit(encode_submission(&submission).into())).unwrap();
+    };
+    let contact = ContactId::new("cut").unwrap();
+    let mut call = Enqueue::new(contact.clone(), QueueId::new("support").unwrap(), Channel::Voice);
+    call.attributes = Attributes::default().with_prepended("from", "+380441234567").unwrap();
+    submit(ContactCommand::Enqueue(call));
+    submit(ContactCommand::Interrupted { contact: contact.clone() });
+    admin.post(200, "/v1/admin/sites/main/rescue", json!({ "reason": "Crash" }));
+    let list = parsed(&site.run("contact list --linearizable -o json"));
+    assert_eq!(list["contacts"][0]["channel"], "callback", "{list}");
+    submit(ContactCommand::WithdrawCallback { contact });
+}
+
 #[test]
 fn site_and_witness_join_and_outlast_the_first_site() {
     let _turn = ClusterPermit::acquire_loaded();
@@ -131,12 +159,16 @@ fn site_and_witness_join_and_outlast_the_first_site() {
         String::from_utf8_lossy(&script).contains(&second.chat)
     });
 
+    check_rescue(&first, &admin);
+
     process.stop();
     assert_fails(&first, &join, "already holds the site main");
     admin.web = second.web.clone();
     wait_until("the loss", || {
         admin.get("/v1/admin/nodes")["critical_sites"] == json!(["cloud", "lviv"])
     });
+    // A site without a PBX cannot be an island.
+    wait_until("complete reports", || admin.get("/v1/reports/contacts")["incomplete"] == false);
     admin.post(
         200,
         "/v1/config/centre",

@@ -98,8 +98,9 @@ impl Centre {
                     !matches!(state, SiteState::Lost | SiteState::Draining | SiteState::Drained)
                 })?;
                 let now = self.clocks.now;
+                let has_island_mode = self.island_delay(self.sites.get(slot)).is_some();
                 let at = self.sites.get_mut(slot);
-                if at.options.island.is_some() {
+                if has_island_mode {
                     // The site may already be partitioned and never see the drain.
                     at.island_until = at.island_until.max(Some(now));
                 }
@@ -322,13 +323,14 @@ impl Centre {
     /// The site may only be partitioned, and may still serve its own callers in island mode.
     fn on_site_lost(&mut self, slot: Slot<Site>) {
         let (is_island, now) = (self.island.is_some(), self.clocks.now);
+        let has_island_mode = self.island_delay(self.sites.get(slot)).is_some();
         let site = self.sites.get_mut(slot);
         // A drained site starts no island unless it was partitioned before it learned of the drain.
         // It may have an earlier one.
         let island_deadline = site.island_until.map(|until| until.plus(limits::DRAIN_HEARD_WITHIN));
         let may_begin = site.drain.is_none()
             || island_deadline.is_some_and(|island_deadline| now < island_deadline);
-        let may_serve = !is_island && site.options.island.is_some() && may_begin;
+        let may_serve = !is_island && has_island_mode && may_begin;
         site.island_until = may_serve.then_some(now.plus(limits::ISLAND_FOR));
         site.silent = false; // `CaughtUp` reports its return.
         self.enter_site_state(slot, SiteState::Lost);

@@ -99,7 +99,7 @@ impl Centre {
             let site = agent.effective_phone().map_or(agent.home_site(), |phone| &phone.site);
             let is_elsewhere = match &self.island {
                 Some(own) => own.island.site != *site,
-                None => self.site(site).is_some_and(|site| site.may_have_served(self.clocks.now)),
+                None => self.site(site).is_some_and(|site| self.may_have_served(site)),
             };
             if is_elsewhere {
                 return true;
@@ -117,7 +117,7 @@ impl Centre {
         let with = |contact: &Slot<Contact>| self.contacts.try_get(*contact)?.stage.engagement();
         let left = || agent.work.iter().find_map(with).map(|with| with.site);
         let site = agent.session.map(|session| session.site).or_else(left);
-        site.is_some_and(|site| self.sites.get(site).may_have_served(self.clocks.now))
+        site.is_some_and(|site| self.may_have_served(self.sites.get(site)))
     }
 
     /// Excludes `gap`, a period in which the cluster had no leader, from the time statistics of
@@ -130,7 +130,7 @@ impl Centre {
             let session = self.agents.get(*slot).session.filter(|_| self.island.is_none());
             session.map(|session| self.sites.get(session.site)).is_some_and(|site| {
                 let is_suspect = site.state == SiteState::Suspect;
-                site.options.island.is_some_and(|after| after <= gap || is_suspect)
+                self.island_delay(site).is_some_and(|after| after <= gap || is_suspect)
             })
         };
         let agents: Vec<_> = self.agents.slots().filter(may_have_served).collect();

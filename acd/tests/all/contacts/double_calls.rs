@@ -4,9 +4,11 @@ use acd::agent::Presence;
 use acd::channel::{Channel, Channels};
 use acd::command::{
     AgentCommand, BridgeFailure, ClusterCommand, Command, ConfigCommand, ContactCommand, Enqueue,
-    ListenerPhone, MonitorMode, Submission, TransferTarget, WorkCommand,
+    ListenerPhone, MonitorMode, Put, Submission, TransferTarget, WorkCommand,
 };
-use acd::config::{NumberPlan, Phone, PhoneNumber, QueueConfig};
+use acd::config::{
+    NumberPlan, Phone, PhoneNumber, QueueConfig, SiteConfig, SiteOptions, WholeSite,
+};
 use acd::event::{ContactEvent, NotReadyReason, OfferEnd};
 use acd::limits;
 use acd::rejection::Rejection;
@@ -119,6 +121,10 @@ fn two_callbacks_to_one_customer_are_made_sequentially() {
 /// has a pending callback.
 fn pending_callback() -> Scene {
     let mut s = scene();
+    // A rescue would end the call after five minutes without its connector.
+    let config = SiteConfig::new(site("kyiv"), label("kyiv"));
+    let options = SiteOptions { never_rescues: true, ..SiteOptions::default() };
+    s.apply_ok("olena", Put::new(WholeSite { config, options }));
     s.add_ready_agent("anna", "kyiv", &[("sales", 1)]);
     enqueue_from(&mut s, Channel::Voice, "call", "sales", ANN, "kyiv");
     s.connect("call");

@@ -2,6 +2,7 @@
 
 use acd::command::{ClusterCommand, ContactCommand, DrillCommand, SiteCommand};
 use acd::features::continuity::{CallerReport, CallerState};
+use acd::features::service_health::ServiceKind;
 use acd::limits::{ISLAND_AFTER, ISLAND_BACK_WITHIN, RESCUE_CONFIRMED_AFTER, RESCUE_SILENT_AFTER};
 use acd::record::Outcome;
 use acd::roles::Role;
@@ -10,6 +11,7 @@ use acd::time::Millis;
 use super::{call_from, centre, dial, number, rescue, serve_all};
 use crate::cluster::islands::{connect_site, enable_island_mode, merge, partition};
 use crate::contacts::histories::restore;
+use crate::features::service_health::record;
 use crate::scene::*;
 
 fn confirm_loss(s: &mut Scene, id: &str) {
@@ -153,6 +155,34 @@ fn island_is_merged_after_its_site_was_declared_lost() {
     island.advance(Millis::hours(1));
     merge(&mut s, &mut island);
     assert_eq!(s.record("late").outcome, Outcome::Handled);
+}
+
+#[test]
+fn served_site_is_a_possible_island_only_with_a_pbx() {
+    for (service, has_other_connector, expected) in [
+        (Some(ServiceKind::InboxSend), false, false),
+        (Some(ServiceKind::InboxSend), true, true),
+        (Some(ServiceKind::Pbx), false, true),
+        (None, false, true),
+    ] {
+        let mut s = Scene::new();
+        enable_island_mode(&mut s);
+        s.grant("gateway-kyiv", &[Role::Ingress, Role::Gateway], Some("kyiv"));
+        if !has_other_connector {
+            s.grant("edge-kyiv", &[Role::Ingress], Some("kyiv"));
+        }
+        if let Some(kind) = service {
+            let report = record("kyiv", |gateway| {
+                gateway.principal = principal("gateway-kyiv");
+                gateway.services[0].kind = kind;
+            });
+            s.apply_ok("node-1", report);
+        }
+        s.lose("kyiv");
+        let kyiv = s.centre.site(&site("kyiv")).unwrap();
+        assert_eq!(kyiv.may_be_island(s.centre.now()), expected, "{service:?}");
+        assert_eq!(s.centre.island_delay(kyiv).is_some(), expected, "{service:?}");
+    }
 }
 
 #[test]
