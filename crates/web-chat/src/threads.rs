@@ -20,6 +20,18 @@ struct FollowedThread {
     /// Whether a visitor has connected since the last presence renewal. A visitor who is between
     /// two pages at the moment of a renewal is still present.
     was_visited: bool,
+    /// Whether a visitor has connected since the last reported disconnection.
+    was_connected: bool,
+    /// Whether the last report about the visitor was a disconnection.
+    is_reported_gone: bool,
+}
+
+/// The open chats whose visitors have disconnected or returned.
+#[derive(Debug, Default, PartialEq, Eq)]
+pub(crate) struct ConnectionChanges {
+    /// The threads whose presence must be renewed, before `disconnected` is reported.
+    pub present: Vec<ThreadKey>,
+    pub disconnected: Vec<ThreadKey>,
 }
 
 /// The threads that have a contact or a connected visitor. The default is a disconnected table.
@@ -55,7 +67,7 @@ impl Threads {
     /// Follows a thread until the table is dropped. Returns `None` if the table is disconnected.
     pub fn subscribe(&mut self, thread: ThreadKey) -> Option<watch::Receiver<ThreadView>> {
         let followed = self.entry(thread, self.index?);
-        followed.was_visited = true;
+        (followed.was_visited, followed.was_connected) = (true, true);
         Some(followed.view.subscribe())
     }
 
@@ -97,10 +109,35 @@ impl Threads {
         present
     }
 
+    /// Returns the changes since the last call.
+    pub fn take_connection_changes(&mut self) -> ConnectionChanges {
+        let mut changes = ConnectionChanges::default();
+        for (thread, followed) in &mut self.threads {
+            if followed.view.borrow().status.stage() == Stage::Unspecified {
+                continue;
+            }
+            if !followed.view.is_closed() {
+                if mem::take(&mut followed.is_reported_gone) {
+                    changes.present.push(thread.clone());
+                }
+            } else if mem::take(&mut followed.was_connected) {
+                // A later renewal for this visit would cancel the report.
+                if mem::take(&mut followed.was_visited) {
+                    changes.present.push(thread.clone());
+                }
+                followed.is_reported_gone = true;
+                changes.disconnected.push(thread.clone());
+            }
+        }
+        changes
+    }
+
     fn entry(&mut self, thread: ThreadKey, messages_index: u64) -> &mut FollowedThread {
         self.threads.entry(thread).or_insert_with(|| FollowedThread {
             view: watch::Sender::new(ThreadView { messages_index, ..ThreadView::default() }),
             was_visited: false,
+            was_connected: false,
+            is_reported_gone: false,
         })
     }
 }
@@ -137,6 +174,25 @@ mod tests {
             assert_eq!(view.borrow().messages_index, expected);
         }
         assert_eq!(table.stage(&key("a")), Stage::Unspecified);
+    }
+
+    #[test]
+    fn disconnection_and_return_are_each_reported_once() {
+        let changes = |present: usize, disconnected: usize| ConnectionChanges {
+            present: vec![key("a"); present],
+            disconnected: vec![key("a"); disconnected],
+        };
+        let mut table = Threads::default();
+        table.apply(ThreadUpdates { index: 1, reset: true, threads: vec![waiting("a", 1)] });
+        let stream = table.subscribe(key("a"));
+        assert_eq!(table.take_connection_changes(), changes(0, 0));
+        drop(stream);
+        assert_eq!(table.take_connection_changes(), changes(1, 1));
+        assert_eq!(table.take_connection_changes(), changes(0, 0));
+        assert!(table.take_present().is_empty());
+        let _stream = table.subscribe(key("a"));
+        assert_eq!(table.take_connection_changes(), changes(1, 0));
+        assert_eq!(table.take_connection_changes(), changes(0, 0));
     }
 
     #[test]

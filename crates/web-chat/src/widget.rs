@@ -13,7 +13,7 @@ use proto::stored::v1::Channel;
 use proto::stored::v1::overflow::Outcome;
 use tokio::sync::watch;
 use tokio::task::JoinSet;
-use tokio::time::sleep;
+use tokio::time::{Instant, sleep};
 use tonic::Code;
 use upstream::service_health::{FailureKind, ServiceHandle, ServiceKind, ServiceRegistry};
 
@@ -24,6 +24,8 @@ use crate::{WidgetConfig, routes};
 
 /// The interval of presence renewals. Several in a row can fail before a chat expires.
 const PRESENCE_INTERVAL: Duration = Duration::from_secs(10);
+/// The interval of checks for visitors who have disconnected or returned.
+const CONNECTION_INTERVAL: Duration = Duration::from_secs(1);
 const AVAILABILITY_INTERVAL: Duration = Duration::from_secs(2);
 const FEED_RETRY_DELAY: Duration = Duration::from_secs(1);
 
@@ -40,7 +42,7 @@ impl WidgetHost {
         let state = Arc::new(ChatState::new(config, self.limits.clone(), self.client.clone()));
         let mut tasks = JoinSet::new();
         tasks.spawn(follow_threads(state.clone()));
-        tasks.spawn(renew_presence(state.clone()));
+        tasks.spawn(report_presence(state.clone()));
         tasks.spawn(poll_availability(state.clone(), health));
         RunningWidget { router: routes::router(state.clone(), has_sample_page), state, tasks }
     }
@@ -96,16 +98,29 @@ async fn follow_threads(state: Arc<ChatState>) {
     }
 }
 
-async fn renew_presence(state: Arc<ChatState>) {
+async fn report_presence(state: Arc<ChatState>) {
+    let mut next_renewal = Instant::now() + PRESENCE_INTERVAL;
     loop {
-        sleep(PRESENCE_INTERVAL).await;
-        state.limits.prune();
-        let present = state.threads().take_present();
-        for batch in present.chunks(PRESENCE_BATCH_MAX) {
+        sleep(CONNECTION_INTERVAL).await;
+        let mut changes = state.threads().take_connection_changes();
+        if Instant::now() >= next_renewal {
+            next_renewal = Instant::now() + PRESENCE_INTERVAL;
+            state.limits.prune();
+            changes.present.extend(state.threads().take_present());
+        }
+        for batch in changes.present.chunks(PRESENCE_BATCH_MAX) {
             let inbox = state.config.name.clone();
             let command = ConversationCommand::RenewPresence { inbox, threads: batch.to_vec() };
             if let Err(error) = state.client().submit_conversation(None, &command).await {
                 tracing::warn!(%error, "chat presence renewal failed");
+            }
+        }
+        for batch in changes.disconnected.chunks(PRESENCE_BATCH_MAX) {
+            let (inbox, threads) = (state.config.name.clone(), batch.to_vec());
+            let command = ConversationCommand::ReportDisconnection { inbox, threads };
+            // Rejected below feature level 7. Without the report, the visitor's presence expires.
+            if let Err(error) = state.client().submit_conversation(None, &command).await {
+                tracing::debug!(%error, "chat disconnection report failed");
             }
         }
     }
@@ -116,7 +131,12 @@ async fn poll_availability(state: Arc<ChatState>, health: ServiceHandle) {
         match read_availability(&state).await {
             Ok(Some(availability)) => {
                 state.availability.send_replace(availability);
-                health.report_success();
+                if is_offline_queue_missing(&state).await {
+                    let reason = "the offline queue does not exist or does not accept e-mail";
+                    health.report_failure(FailureKind::Rejected, reason);
+                } else {
+                    health.report_success();
+                }
             }
             Ok(None) | Err(ClientError::Failed { code: Code::NotFound, .. }) => {
                 health.report_failure(
@@ -128,6 +148,22 @@ async fn poll_availability(state: Arc<ChatState>, health: ServiceHandle) {
             Err(error) => tracing::debug!(%error, "failed to read the chat's queue"),
         }
         sleep(AVAILABILITY_INTERVAL).await;
+    }
+}
+
+/// Returns whether the cluster reports that the queue of offline messages cannot take them.
+async fn is_offline_queue_missing(state: &ChatState) -> bool {
+    let Some(offline) = &state.config.offline else { return false };
+    let request = ListQueuesRequest { linearizable: false, queue: Some(offline.queue.to_string()) };
+    match state.client().ask(request).await {
+        Ok(mut listed) => {
+            let config = listed.queues.pop().and_then(|queue| queue.config).unwrap_or_default();
+            !config.channels().any(|channel| channel == Channel::Email)
+        }
+        Err(error) => matches!(
+            error,
+            ClientError::NotFound { .. } | ClientError::Failed { code: Code::NotFound, .. }
+        ),
     }
 }
 

@@ -11,6 +11,7 @@ conversation-left-no-address = The customer has left, and gave no address. They 
 conversation-left-mailed = The customer has left. Your reply waits in the chat, and is e-mailed to { $address }. This address is unverified.
 conversation-left-not-mailed = The customer has left, and sees your reply when they return to the site. It is not e-mailed to { $address }: this chat has no available mailbox, or the address has reached its daily limit.
 conversation-reassigned = { $supervisor } reassigned your conversation with { $customer }
+conversation-taken-away = You no longer have the conversation with { $customer }
 conversation-show-draft = Show my draft
 conversation-kept-draft = Your unsent draft
 conversation-kept-draft-detail = It is restored if the conversation returns to you within 12 hours.

@@ -11,6 +11,7 @@ conversation-left-no-address = Клиент покинул чат и не ука
 conversation-left-mailed = Клиент покинул чат. Ответ будет ждать в чате и уйдёт письмом на { $address }. Этот адрес не подтверждён.
 conversation-left-not-mailed = Клиент покинул чат и увидит ответ, когда вернётся на сайт. Письма на { $address } не будет: для этого чата нет доступного почтового ящика или исчерпан суточный лимит адреса.
 conversation-reassigned = Ваш разговор ({ $customer }) переназначен: { $supervisor }
+conversation-taken-away = Разговор с клиентом { $customer } больше не за вами
 conversation-show-draft = Показать мой черновик
 conversation-kept-draft = Ваш неотправленный черновик
 conversation-kept-draft-detail = Он будет восстановлен, если разговор вернётся к вам в течение 12 часов.

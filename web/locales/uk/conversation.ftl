@@ -11,6 +11,7 @@ conversation-left-no-address = Клієнт залишив чат і не вка
 conversation-left-mailed = Клієнт залишив чат. Відповідь чекатиме в чаті й піде листом на { $address }. Цю адресу не підтверджено.
 conversation-left-not-mailed = Клієнт залишив чат і побачить відповідь, коли повернеться на сайт. Листа на { $address } не буде: для цього чату немає доступної поштової скриньки або вичерпано добовий ліміт адреси.
 conversation-reassigned = Вашу розмову ({ $customer }) перепризначено: { $supervisor }
+conversation-taken-away = Розмова з клієнтом { $customer } більше не за вами
 conversation-show-draft = Показати мою чернетку
 conversation-kept-draft = Ваша ненадіслана чернетка
 conversation-kept-draft-detail = Її буде відновлено, якщо розмова повернеться до вас протягом 12 годин.

@@ -54,6 +54,7 @@ impl Centre {
                 }
                 Ok(Reply::Done)
             }
+            C::ReportDisconnection { inbox, threads } => self.mark_disconnected(&inbox, &threads),
             C::Leave { inbox, thread } => match self.find_thread(&inbox, &thread) {
                 Some(slots) => self.leave_conversation(slots),
                 None => Ok(Reply::Done),

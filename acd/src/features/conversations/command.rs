@@ -66,6 +66,14 @@ pub enum ConversationCommand {
         /// The visitors' threads. Those without an open chat are ignored.
         threads: Vec<ThreadKey>,
     },
+    /// Reports that chat visitors have closed their last connection. Until their presence is renewed,
+    /// replies are also e-mailed.
+    ReportDisconnection {
+        /// The threads' inbox.
+        inbox: InboxId,
+        /// The visitors' threads. Those without an open chat are ignored.
+        threads: Vec<ThreadKey>,
+    },
     /// Ends a thread's open conversation at the customer's request.
     Leave {
         /// The thread's inbox.
@@ -258,6 +266,7 @@ impl ConversationCommand {
             | Self::OfferImport { inbox, .. }
             | Self::CustomerTyping { inbox, .. }
             | Self::RenewPresence { inbox, .. }
+            | Self::ReportDisconnection { inbox, .. }
             | Self::Leave { inbox, .. } => Some(inbox),
             Self::ReportBounce { origin, .. } => Some(&origin.inbox),
             Self::Send { .. }
@@ -325,6 +334,7 @@ stored_commands! {
         ReportDelivery { inbox, contact, seq, failure }
         CustomerTyping { inbox, thread }
         RenewPresence { inbox, threads }
+        ReportDisconnection { inbox, threads }
         Leave { inbox, thread }
         Send { contact, token, id, content, read }
         AgentTyping { contact, token }

@@ -46,6 +46,8 @@ pub struct Conversation {
     pub present_until: Option<AttendedTime>,
     /// Whether the customer has ended the conversation or lost the connection.
     pub customer_left: bool,
+    /// Whether the chat's visitor has disconnected since their presence was last renewed.
+    pub is_disconnected: bool,
     /// The log index of the first message.
     pub first_index: u64,
     /// The last message that an earlier agent had read.
@@ -97,6 +99,7 @@ impl Conversation {
             agent_typing_until: LogTime(0),
             present_until: None,
             customer_left: false,
+            is_disconnected: false,
             first_index: index,
             seen_seq: 0,
             failed_seq: 0,
@@ -165,7 +168,7 @@ impl Entity for Conversation {
 stored_messages! {
     Conversation {
         contact, inbox, thread, last_seq, customer_seq, read_seq, replied_seq, accepted_seq,
-        ended_waiting, reassigned_by, reassigned_token,
+        ended_waiting, reassigned_by, reassigned_token, is_disconnected,
         deliveries, customer_left, first_index, seen_seq, failed_seq, ended_unread, is_extra_offer,
         returned_from, clock, continues, owner, has_envelope, draft_files;
         parked_until as parked_until_ms,

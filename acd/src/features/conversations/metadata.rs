@@ -36,6 +36,7 @@ pub(super) fn of(command: &C) -> CommandMetadata<'_> {
         C::ReportBounce { .. } => level::RELIABLE_MESSAGES,
         C::OfferImport { .. } | C::DecideImport { .. } => level::RELIABLE_INTAKE,
         C::KeepDraftFile { .. } => level::CONTACT_FILES,
+        C::ReportDisconnection { .. } => level::WAITING_MESSAGES,
         _ => level::CONVERSATIONS,
     };
     let metadata = unaudited_metadata(since, roles);

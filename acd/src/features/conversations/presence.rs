@@ -3,9 +3,11 @@
 use super::{Conversation, ConversationSlots, Conversations, limits};
 use crate::apply::Outcome;
 use crate::channel::Channel;
+use crate::config::limit;
 use crate::contact::Contact;
 use crate::event::OfferEnd;
 use crate::event_history::{HistoryEvent, SimpleEvent};
+use crate::ids::{InboxId, ThreadKey};
 use crate::level;
 use crate::limits::DEADLINES_PER_ENTRY_MAX;
 use crate::record::Outcome as Ending;
@@ -34,12 +36,28 @@ impl Centre {
         let until = self.attended_time_after(limits::PRESENCE_DURATION);
         let state = &mut self.features.conversations;
         state.set_presence(slots.conversation, Some(until));
+        if state.live.get(slots.conversation).is_disconnected {
+            state.change(slots.conversation).is_disconnected = false;
+        }
         if state.live.get(slots.conversation).customer_left {
             state.change(slots.conversation).customer_left = false;
         }
         if self.is_stranded_chat(slots.contact) {
             self.resume_chat(slots.contact);
         }
+    }
+
+    /// Marks visitors as disconnected. They may be between two pages, so their presence continues.
+    pub(super) fn mark_disconnected(&mut self, inbox: &InboxId, threads: &[ThreadKey]) -> Outcome {
+        limit("threads in a presence renewal", threads.len(), limits::PRESENCE_BATCH_MAX)?;
+        for thread in threads {
+            if let Some(slots) = self.find_thread(inbox, thread)
+                && self.contacts.get(slots.contact).channel == Channel::Chat
+            {
+                self.features.conversations.change(slots.conversation).is_disconnected = true;
+            }
+        }
+        Ok(Reply::Done)
     }
 
     fn keeps_waiting_chats(&self) -> bool {

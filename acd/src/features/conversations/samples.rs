@@ -35,6 +35,7 @@ pub(super) fn commands() -> Vec<Command> {
         C::ReportBounce { contact: contact(), seq: 2, failure: label(), origin: origin() },
         C::CustomerTyping { inbox: inbox(), thread: thread() },
         C::RenewPresence { inbox: inbox(), threads: vec![thread()] },
+        C::ReportDisconnection { inbox: inbox(), threads: vec![thread()] },
         C::Leave { inbox: inbox(), thread: thread() },
         C::AgentTyping { contact: contact(), token },
         C::MarkRead { contact: contact(), token, seq: 3 },

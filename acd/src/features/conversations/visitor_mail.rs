@@ -88,7 +88,7 @@ impl Centre {
         let (chat, conversation) = self.contact(id).zip(self.conversation(id))?;
         if !(self.supports_level(level::WAITING_MESSAGES)
             && chat.channel == Channel::Chat
-            && conversation.customer_left
+            && (conversation.customer_left || conversation.is_disconnected)
             && self.is_gateway_inbox(&conversation.inbox))
         {
             return None;

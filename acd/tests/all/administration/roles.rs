@@ -191,6 +191,8 @@ table! {
         Cv::Pick { contact: contact("c1") } => [Agent, Gateway];
     C::Conversation(Cv::Whisper { .. } | Cv::Assign { .. } | Cv::Close { .. } | Cv::Block { .. } | Cv::Unblock { .. }) =>
         Cv::Block { contact: contact("c1"), whole_sender: false } => [Supervisor];
+    C::Conversation(Cv::ReportDisconnection { .. }) =>
+        Cv::ReportDisconnection { inbox: conversations::inbox(), threads: vec![] } => [Ingress, Gateway];
     C::Conversation(Cv::OfferImport { .. }) =>
         Cv::OfferImport { inbox: conversations::inbox(), unread: 1 } => [Ingress, Gateway];
     C::Conversation(Cv::DecideImport { .. }) =>

@@ -1,5 +1,6 @@
 //! Mailboxes, against a real Dovecot and Postfix.
 
+mod chat_replies;
 mod ingestion;
 mod login;
 mod privacy;

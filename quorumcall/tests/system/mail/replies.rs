@@ -74,6 +74,7 @@ fn reply_quotes_the_history_and_the_answer_joins_its_thread() {
         assert_eq!(Vec::from_iter(last.references().expect("ids").iter()), references);
         assert_eq!(last.body_text(0).expect("a text").matches("Here it is.").count(), 1);
         assert_eq!(centre.servers.files("olena").len(), 2);
+        super::chat_replies::check_chat_reply_is_mailed(&centre);
     });
 }
 

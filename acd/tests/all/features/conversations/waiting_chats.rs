@@ -106,6 +106,19 @@ fn reply_is_mailed_only_after_the_visitor_has_left() {
 }
 
 #[test]
+fn reply_is_mailed_from_a_disconnection_until_the_visitor_returns() {
+    let mut s = staffed(7, true);
+    let id = accept_chat(&mut s, "t", CUSTOMER);
+    s.apply_ok("desk", C::ReportDisconnection { inbox: inbox(), threads: vec![thread("t")] });
+    reload(&mut s);
+    s.apply_ok("anna", reply(&s, &id, "found it", None));
+    assert_eq!((s.centre.outbox_len(), conversation(&s, &id).customer_left), (1, false));
+    renew(&mut s, "t");
+    s.apply_ok("anna", reply(&s, &id, "welcome back", None));
+    assert_eq!(s.centre.outbox_len(), 1);
+}
+
+#[test]
 fn mail_has_none_of_the_visitors_text_and_returns_if_it_fails() {
     let mut s = staffed(7, true);
     let id = accept_chat(&mut s, "t", CUSTOMER);

@@ -36,6 +36,8 @@ export class Conversation {
   #receivesTyping = false
   /** The supervisor who has taken the conversation from this agent, if any. */
   #reassignedBy = ''
+  /** The draft that the agent last agreed to discard, as JSON. */
+  #discardedDraft = ''
 
   /**
    * @param {import('../workspace.js').Workspace} workspace
@@ -62,10 +64,10 @@ export class Conversation {
     return this.interaction.contact.state !== 'wrap-up' && (!hasEnded || Boolean(acceptsReplies))
   }
 
-  /** The action that shows the draft of a reassigned conversation, if it has one. */
+  /** The action that shows the draft, if it has text. */
   get #draftAction() {
     const content = this.state.draft.read()
-    if (!this.#reassignedBy || !writtenBoxes(content).length) return undefined
+    if (!writtenBoxes(content).length) return undefined
     return {label: t('conversation-show-draft'), run: () => openKeptDraft(content)}
   }
 
@@ -103,7 +105,7 @@ export class Conversation {
 
   /**
    * Deletes the draft of a contact that the agent no longer has, once its last replies are settled. The draft of a
-   * reassigned contact stays until it expires, because the contact may return.
+   * contact that was taken from the agent stays until it expires, because the contact may return.
    */
   async discardDraft() {
     const {outbox, draft} = this.state
@@ -112,8 +114,14 @@ export class Conversation {
     if (wasSending && outbox.replies.some(({failure}) => failure))
       toast(t('conversation-lost-reply', {customer: isolate(customerName(this.interaction.contact))}), {tone: 'bad'})
     const action = this.#draftAction
-    if (action) toast(this.#reassignmentText, {tone: 'warn', action})
-    else draft.remove()
+    // Without wrap-up time, a reassigned contact disappears while it is open, and no supervisor is named.
+    const wasTaken = this.#isOpen && this.#discardedDraft !== JSON.stringify(writtenBoxes(draft.read()))
+    if (!action || !(this.#reassignedBy || wasTaken)) return draft.remove()
+    const customer = isolate(customerName(this.interaction.contact))
+    toast(this.#reassignedBy ? this.#reassignmentText : t('conversation-taken-away', {customer}), {
+      tone: 'warn',
+      action,
+    })
   }
 
   /** Resolves to whether the agent can end or transfer the conversation without losing a reply by accident. */
@@ -126,12 +134,14 @@ export class Conversation {
       return false
     }
     if (!this.composer.hasDraft && !outbox.replies.some(({failure}) => failure)) return true
-    return openDialog({
+    const isConfirmed = await openDialog({
       title: t('conversation-discard-title'),
       body: h('p', null, t('conversation-discard-detail')),
       submitLabel: t('conversation-discard'),
       danger: true,
     })
+    if (isConfirmed) this.#discardedDraft = JSON.stringify(writtenBoxes(this.state.draft.read()))
+    return isConfirmed
   }
 
   async park() {
@@ -235,7 +245,7 @@ export class Conversation {
 
   #noticeContent() {
     const {error} = this.state
-    const action = this.#draftAction
+    const action = this.#reassignedBy && this.#draftAction
     if (action) return button(action.label, {small: true, onclick: action.run})
     if (error)
       return h(
