@@ -136,6 +136,13 @@ pub(crate) fn failed(status: &Status) -> ClientError {
     }
 }
 
+impl ClientError {
+    /// Returns whether the requested data is lost or corrupt on every node.
+    pub fn is_data_loss(&self) -> bool {
+        matches!(self, Self::Failed { code: Code::DataLoss, .. })
+    }
+}
+
 /// Formats a status with its source chain, because tonic's own message is often just "transport
 /// error".
 pub(crate) fn format_status(status: &Status) -> String {

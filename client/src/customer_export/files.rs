@@ -57,7 +57,8 @@ fn voicemail_of(contact: &str, attributes: &[Attribute]) -> Option<FileLocation>
 }
 
 impl CustomerExport {
-    /// Adds the contacts' voicemails and `attachments`, except those that are no longer stored.
+    /// Adds the contacts' voicemails and `attachments`. A file that was deleted below feature level 7
+    /// is no gap, because the cluster no longer holds it.
     pub(super) async fn add_files(
         &mut self,
         source: Source<'_>,
@@ -82,7 +83,10 @@ impl CustomerExport {
             };
             let content = match content {
                 Err(ClientError::NotFound { .. }) => continue,
-                Err(ClientError::NotPermitted { .. }) => {
+                Err(error)
+                    if error.is_data_loss()
+                        || matches!(error, ClientError::NotPermitted { .. }) =>
+                {
                     self.gaps.insert(ExportGap::Files);
                     continue;
                 }

@@ -49,7 +49,7 @@ pub enum ExportGap {
     ReviewComments,
     /// The customer is a number without a country code, and the centre has no country to add.
     CountryCode,
-    /// The files exceed 200 MiB, or the caller may not read some of them.
+    /// The files exceed 200 MiB, some of them are lost, or the caller may not read them all.
     Files,
 }
 

@@ -100,6 +100,7 @@ const ALARM_EXPLANATIONS: &[(&[&str], AlarmExplanation)] = &[
     (&["profile-too-fast"], || tr!("advice-node-high-latency")),
     (&["clock-off"], || tr!("advice-clock-skew")),
     (&["disk-full"], || tr!("advice-disk-full")),
+    (&["files-lost"], || tr!("advice-files-lost")),
     (&["files-filling"], || tr!("advice-files-filling")),
     (&["recordings-filling"], || tr!("advice-recordings-filling")),
     (&["recordings-damaged"], || tr!("advice-recordings-damaged")),

@@ -29,6 +29,7 @@ pub(crate) async fn load(
             let (contact, seq) = (mail.contact.clone(), mail.seq);
             match client.ask(api::GetScreenshotRequest { contact, seq, attachment }).await {
                 Err(ClientError::NotFound { .. }) => {}
+                Err(error) if error.is_data_loss() => {}
                 file => files.push((asset.clone(), file?.content.to_vec())),
             }
         }

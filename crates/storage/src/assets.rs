@@ -115,6 +115,11 @@ impl AssetStore {
         self.catalogue().contains_key(&id)
     }
 
+    /// Returns the stored assets, without verifying them.
+    pub fn list(&self) -> Vec<Asset> {
+        self.catalogue().iter().map(|(id, stored)| Asset { id: *id, bytes: stored.bytes }).collect()
+    }
+
     /// Returns the size of the store's file system, in bytes.
     ///
     /// # Errors

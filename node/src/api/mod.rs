@@ -74,6 +74,7 @@ pub use auth::api_keys::ApiKeys;
 pub use commands::backups::BackupsService;
 pub use commands::erasure::RECORDS_MISSING;
 pub use commands::work::SESSION_METADATA_KEY;
+pub(crate) use common::missing_records::has_recoverable_gap;
 pub use discovery::descriptor::{ApiDescriptor, api_descriptor};
 pub use events::dashboard_history::store_dashboard_snapshots;
 pub(crate) use features::{SinglePoints, session_sections};

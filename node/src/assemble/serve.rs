@@ -178,7 +178,9 @@ impl<RT: AsyncRuntime> Assembly<RT> {
             let replica = node.clone();
             let is_current =
                 move || replica.has_quorum() && replica.freshness().lag <= NORMAL_LAG_MAX;
-            let upkeep = node.assets().clone().run_upkeep(self.state.clone(), is_current);
+            let (assets, replica) = (node.assets().clone(), node.clone());
+            let has_record_gap = move || crate::api::has_recoverable_gap(&replica);
+            let upkeep = assets.run_upkeep(self.state.clone(), is_current, has_record_gap);
             drop(RT::spawn(self.shutdown.cancel_on_shutdown::<RT>(upkeep)));
         }
         let clean_up = async move { streams.start(&reads).await };

@@ -1,4 +1,4 @@
-//! The assets that records keep: their backfill, and their disk budget.
+//! The assets that records keep: their backfill, their loss, and their disk budget.
 
 use std::collections::BTreeSet;
 use std::sync::atomic::Ordering::Relaxed;
@@ -8,10 +8,12 @@ use std::time::Duration;
 use acd::asset::Asset;
 use acd::level;
 use acd::record::Record;
+use bytes::Bytes;
 use i18n::error_text;
-use openraft_rt::AsyncRuntime;
+use openraft_rt::{AsyncRuntime, Instant as _};
 use storage::assets::AssetStore;
-use tonic::Status;
+use storage::records::RecordStore;
+use tonic::{Code, Status};
 
 use super::Assets;
 use crate::errors;
@@ -23,7 +25,7 @@ const BUDGET_PERCENT: u64 = 50;
 const ALARM_PERCENT: u64 = 80;
 /// Interval between comparisons of the store with the records.
 const BACKFILL_INTERVAL: Duration = Duration::from_secs(5);
-/// The delay after a failed backfill.
+/// The delay after a backfill that has failed, or has found lost files.
 const RETRY_DELAY: Duration = Duration::from_secs(30);
 
 /// A kind of upload that the budget limits. Voicemail is exempt, because callers cannot retry.
@@ -39,14 +41,24 @@ pub(crate) enum UploadKind {
 pub struct FileStatus {
     /// Whether the file records have yet to be read, so that any file may be missing.
     is_unknown: AtomicBool,
+    /// The [`RecordStore::backfilled_file_count`] that the comparison covers.
+    backfilled: AtomicUsize,
     missing: AtomicUsize,
+    has_lost: AtomicBool,
     used_percent: AtomicU64,
 }
 
 impl FileStatus {
-    /// Returns the number of files that this node lacks, or `None` if it is unknown.
-    pub(crate) fn missing(&self) -> Option<usize> {
-        (!self.is_unknown.load(Relaxed)).then(|| self.missing.load(Relaxed))
+    /// Returns the number of files that this node has yet to fetch, or `None` if it is unknown.
+    pub(crate) fn missing(&self, records: &RecordStore) -> Option<usize> {
+        let is_known = !self.is_unknown.load(Relaxed)
+            && self.backfilled.load(Relaxed) == records.backfilled_file_count();
+        is_known.then(|| self.missing.load(Relaxed))
+    }
+
+    /// Returns whether a record keeps a file that no node has.
+    pub(crate) fn has_lost(&self) -> bool {
+        self.has_lost.load(Relaxed)
     }
 
     /// Returns whether the files take enough of their budget to raise the alarm.
@@ -112,11 +124,33 @@ impl<RT: AsyncRuntime> Assets<RT> {
         Ok(files)
     }
 
+    /// Reads a contact's file.
+    ///
+    /// # Errors
+    ///
+    /// If no node has the file, fails with `DataLoss` if a record keeps it, and otherwise with
+    /// `NotFound`.
+    pub(crate) async fn read_contact_file(
+        &self,
+        asset: Asset,
+        state: &ReplicaState,
+    ) -> Result<Bytes, Status> {
+        let result = self.read(asset).await;
+        let is_absent = matches!(&result, Err(status) if status.code() == Code::NotFound);
+        if is_absent && self.contact_files(state).await?.contains(&asset) {
+            return Err(errors::data_loss(error_text!("asset-on-no-node", id = asset.id)));
+        }
+        result
+    }
+
     /// Fetches the files that this node lacks, and measures their use of the budget. Never returns.
     pub(super) async fn run_file_backfill(&self, state: &ReplicaState) {
+        // A file stays lost while a member is unreachable, so that the alarm does not flap.
+        let mut lost = BTreeSet::new();
         loop {
-            let delay = match self.backfill_files(state).await {
-                Ok(()) => BACKFILL_INTERVAL,
+            let delay = match self.backfill_files(state, &mut lost).await {
+                Ok(()) if lost.is_empty() => BACKFILL_INTERVAL,
+                Ok(()) => RETRY_DELAY,
                 Err(status) => {
                     let why = status.message();
                     tracing::warn!(why, "backfill of contacts' files failed; will retry");
@@ -127,24 +161,51 @@ impl<RT: AsyncRuntime> Assets<RT> {
         }
     }
 
-    async fn backfill_files(&self, state: &ReplicaState) -> Result<(), Status> {
-        let (files, status) = (self.contact_files(state).await?, &self.vitals.files);
-        let missing = self.store().missing(&files);
-        status.missing.store(missing.len(), Relaxed);
+    async fn backfill_files(
+        &self,
+        state: &ReplicaState,
+        lost: &mut BTreeSet<Asset>,
+    ) -> Result<(), Status> {
+        let backfilled = self.vitals.records.backfilled_file_count();
+        let (mut files, status) = (self.contact_files(state).await?, &self.vitals.files);
+        let missing = BTreeSet::from_iter(self.store().missing(&files));
+        lost.retain(|asset| missing.contains(asset));
+        status.missing.store(missing.len() - lost.len(), Relaxed);
+        status.has_lost.store(!lost.is_empty(), Relaxed);
+        status.backfilled.store(backfilled, Relaxed);
         status.is_unknown.store(false, Relaxed);
         let volume_bytes = match files.is_empty() {
             true => 0,
             false => self.with_store(AssetStore::volume_bytes).await?,
         };
         status.set_usage(files.iter().map(|file| file.bytes).sum(), volume_bytes);
-        let mut result = Ok(());
+        let (mut result, mut refresh_at) = (Ok(()), RT::Instant::now() + BACKFILL_INTERVAL);
         for asset in missing {
+            // A long backfill must not fetch a file that has been erased since it began.
+            if RT::Instant::now() >= refresh_at {
+                files = self.contact_files(state).await?;
+                refresh_at = RT::Instant::now() + BACKFILL_INTERVAL;
+            }
+            if !files.contains(&asset) {
+                continue;
+            }
+            let was_pending = !lost.contains(&asset);
             match self.ensure_local(asset, None).await {
                 Ok(()) => {
-                    status.missing.fetch_sub(1, Relaxed);
+                    lost.remove(&asset);
                 }
-                Err(failure) => result = Err(failure),
+                Err(failure) if failure.code() == Code::NotFound => {
+                    if lost.insert(asset) {
+                        tracing::error!(asset = %asset.id, "a contact's file is lost on all nodes");
+                    }
+                }
+                Err(failure) => {
+                    result = Err(failure);
+                    continue;
+                }
             }
+            status.missing.fetch_sub(usize::from(was_pending), Relaxed);
+            status.has_lost.store(!lost.is_empty(), Relaxed);
         }
         result
     }

@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use acd::asset::Asset;
 use acd::features::prompts::wav;
+use acd::level;
 use acd::time::{LogTime, Millis};
 use openraft_rt::{AsyncRuntime, Instant as _};
 use storage::assets::{AssetStore, DISCARDED_GRACE_PERIOD};
@@ -39,23 +40,34 @@ impl<RT: AsyncRuntime> Assets<RT> {
     /// Keeps the store in line with the state. Never returns.
     ///
     /// Assets are deleted only while `is_current` holds, because a stale replica may not know of a
-    /// newer reference.
-    pub(crate) async fn run_upkeep(self, state: ReplicaState, is_current: impl Fn() -> bool) {
+    /// newer reference. While `has_record_gap` holds, any asset may belong to an unavailable record,
+    /// so only discarded and released assets are deleted.
+    pub(crate) async fn run_upkeep(
+        self,
+        state: ReplicaState,
+        is_current: impl Fn() -> bool,
+        has_record_gap: impl Fn() -> bool,
+    ) {
         let collection = async {
             let mut erasure = SeenErasure::default();
             loop {
                 RT::sleep(Duration::from_millis(COLLECTION_INTERVAL.0)).await;
                 if is_current() {
-                    self.collect_garbage(&state, &mut erasure).await;
+                    self.collect_garbage(&state, &mut erasure, has_record_gap()).await;
                 }
             }
         };
-        // A slow backfill must not delay an erasure, nor a history of files the state's assets.
+        // The loops are concurrent, so that a long backfill delays neither an erasure nor a prompt.
         let (backfill, file_backfill) = (self.run_backfill(&state), self.run_file_backfill(&state));
         futures::future::join3(collection, backfill, file_backfill).await;
     }
 
-    async fn collect_garbage(&self, state: &ReplicaState, erasure: &mut SeenErasure) {
+    async fn collect_garbage(
+        &self,
+        state: &ReplicaState,
+        erasure: &mut SeenErasure,
+        has_gap: bool,
+    ) {
         let (mut referenced, mut discarded, now) = {
             let view = state.view();
             let centre = view.centre();
@@ -77,6 +89,10 @@ impl<RT: AsyncRuntime> Assets<RT> {
         let (records, erased_at) = (self.vitals.records.clone(), erasure.seen_at);
         referenced.extend(files);
         discarded.extend(records.released_files());
+        if has_gap && state.view().centre().version() >= level::CONTACT_FILES {
+            let stored = self.store().list().into_iter();
+            referenced.extend(stored.filter(|asset| !discarded.contains(&asset.id)));
+        }
         let collect = move |store: &AssetStore| {
             let expired = store.collect(&referenced, &discarded, now)?;
             records.prune_released_files(|id| store.contains(id))?;

@@ -37,6 +37,8 @@ pub(crate) struct BackupInputs {
     pub awaits_erasure: bool,
     /// The assets that the snapshot and the records name. All must be in `asset_store` or in `stored`.
     pub assets: Vec<Asset>,
+    /// The number of files that only records name, and that no node has.
+    pub lost_files: u64,
     pub asset_store: Arc<AssetStore>,
     pub sealed_ca: Option<SealedAuthority>,
     /// The client's objects, if the backup is incremental.
@@ -82,6 +84,7 @@ impl BackupChunks {
             incomplete_until_ms,
             awaits_erasure,
             assets,
+            lost_files,
             asset_store,
             sealed_ca,
             stored,
@@ -103,6 +106,7 @@ impl BackupChunks {
             record_bytes,
             incomplete_until_ms,
             awaits_erasure,
+            lost_files,
         };
         let (mut writer, start) = Writer::begin();
         let head = writer.item(Item::Head(head));

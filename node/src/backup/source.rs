@@ -121,7 +121,7 @@ pub(super) fn read(source: &BackupSource<'_>) -> Result<BackupContents, BackupEr
     }
     let restorer = restorer.ok_or_else(|| bad("the cluster state is truncated".into()))?;
     let centre = restorer.finish().map_err(|why| bad(why.to_string()))?;
-    let missing_assets = centre.assets().difference(&assets).count();
+    let missing_assets = centre.assets().difference(&assets).count() + head.lost_files as usize;
     let missing_records = RecordGaps::between(&segments);
     // Earlier releases did not declare that the oldest records had been deleted.
     if head.incomplete_until_ms.is_none()

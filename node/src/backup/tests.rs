@@ -184,6 +184,7 @@ impl Fixture {
             records: Arc::new(store),
             incomplete_until_ms: None,
             awaits_erasure: false,
+            lost_files: 0,
             assets: Vec::new(),
             asset_store,
             sealed_ca,

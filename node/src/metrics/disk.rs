@@ -133,7 +133,7 @@ pub(super) fn write(
     page.write_gauge(
         "quorumcall_contact_files_missing",
         "Number of contacts' files that this node lacks; they are fetched from peers.",
-        node.own_vitals().files.missing().map(|count| count as u64),
+        node.own_vitals().files.missing(node.records()).map(|count| count as u64),
     )?;
     page.write_gauge(
         "quorumcall_backup_last_timestamp_seconds",

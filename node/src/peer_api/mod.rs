@@ -508,6 +508,7 @@ impl<RT: AsyncRuntime> Peer for PeerService<RT> {
             has_damaged_recordings,
             has_filling_recordings_volume,
             has_filling_file_budget,
+            has_lost_files,
             recording_parts,
             lacks_recordings,
         } = self.vitals.read::<RT>();
@@ -544,6 +545,7 @@ impl<RT: AsyncRuntime> Peer for PeerService<RT> {
             has_damaged_recordings,
             has_filling_recordings_volume,
             has_filling_file_budget,
+            has_lost_files,
             records_missing_from_ms: records_missing.map(|missing| missing.from.0),
             records_missing_to_ms: records_missing.map(|missing| missing.to.0),
             records_lacking: convert::ranges_to_wire(&self.records.unavailable()),

@@ -33,6 +33,8 @@ pub struct Vitals {
     pub has_filling_recordings_volume: bool,
     /// Whether the contacts' files take most of their disk budget.
     pub has_filling_file_budget: bool,
+    /// Whether the node's records keep a contact's file that no node has.
+    pub has_lost_files: bool,
     /// The number of recording parts, if the node is a holder and has counted them.
     pub recording_parts: Option<u64>,
     /// Whether the node has yet to copy recording parts from another holder.
@@ -60,6 +62,7 @@ impl Vitals {
             has_damaged_recordings: answer.has_damaged_recordings,
             has_filling_recordings_volume: answer.has_filling_recordings_volume,
             has_filling_file_budget: answer.has_filling_file_budget,
+            has_lost_files: answer.has_lost_files,
             recording_parts: answer.recording_parts,
             lacks_recordings: answer.lacks_recordings,
         }
@@ -112,7 +115,8 @@ impl OwnVitals {
 
     /// Returns whether this node has yet to fetch an asset that `centre` or a record names.
     pub fn lacks_assets(&self, centre: &Centre) -> bool {
-        self.files.missing() != Some(0) || !self.assets.missing(&centre.assets()).is_empty()
+        self.files.missing(&self.records) != Some(0)
+            || !self.assets.missing(&centre.assets()).is_empty()
     }
 
     /// Returns the vitals without blocking. The disk space may be a few seconds old.
@@ -127,6 +131,7 @@ impl OwnVitals {
             has_damaged_recordings: self.holder.as_ref().is_some_and(|holder| holder.is_damaged()),
             has_filling_recordings_volume: self.holder.as_ref().is_some_and(|it| it.is_filling()),
             has_filling_file_budget: self.files.is_filling(),
+            has_lost_files: self.files.has_lost(),
             recording_parts: self.holder.as_ref().and_then(|holder| holder.counted_parts()),
             lacks_recordings: self.holder.as_ref().is_some_and(|holder| holder.lacks_parts()),
         }

@@ -137,6 +137,8 @@ texts! {
     recordings_damaged(node, site) = "node {node} at {site} has damaged or unreadable recordings";
     /// Alarm text for a node on which the contacts' files take most of their budget.
     files_filling(node, site) = "the contacts' files take over 80 % of their disk budget on node {node} at {site}";
+    /// Alarm text for a node whose records keep a contact's file that no node has.
+    files_lost(node, site) = "node {node} at {site} reports that some contacts' files are lost on all nodes";
     /// Alarm text for a holder whose volume is full, or forecast to be full soon.
     recordings_filling(node, site) = "the recordings volume of node {node} at {site} is full or will be within days";
     /// Alarm text for a node whose disk is nearly full.

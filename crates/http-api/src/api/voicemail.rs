@@ -16,7 +16,7 @@ pub(super) fn routes() -> Vec<Route> {
             .with_docs(
                 "getVoicemailAudio",
                 "Get the audio of a voicemail",
-                "Requires access to the contact's messages, or the listener role. Recorded in the audit log.",
+                "Requires the listener role, or an agent who has the contact or serves its customer. Recorded in the audit log.",
             )
             .with_media_type(WAV)
             .with_response::<AudioFile>(&[

@@ -34,6 +34,7 @@ advice-site-returning = The site's nodes are back and have caught up. Routing re
 advice-site-unreachable = All nodes at the site are currently unreachable. If the link is flapping, declare the site lost so that its agents can work at other sites.
 advice-webhook-behind = The receiver is not accepting events. They are retained for three days, and delivered in order when it recovers.
 advice-webhook-missed-events = Some events could not be delivered for three days. They will not be retried.
+advice-files-lost = The node's log names the files. Copy them from a restored backup into the `assets` directory of a stopped node, and start the node.
 advice-files-filling = The node rejects screenshots now, and agents' files when the budget is spent. Extend its data volume, or shorten `keep.contacts`.
 advice-recordings-filling = A full holder stores no new recordings. Extend its volume, or shorten the queues' `recording.keep`.
 advice-recordings-damaged = Check the node's log and recordings volume. Restore or erase the parts that no other holder can repair.

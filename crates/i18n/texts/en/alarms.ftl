@@ -100,6 +100,7 @@ alarm-inbox-send-failing = inbox { $inbox } cannot send replies: { $why }
 alarm-crm-failing = CRM lookups at site { $site } are failing: { $why }
 alarm-webhook-failing = deliveries to webhook { $webhook } are failing: { $why }
 alarm-transcription-failing = transcription at site { $site } is failing: { $why }
+alarm-files-lost = node { $node } at { $site } reports that some contacts' files are lost on all nodes
 alarm-files-filling = the contacts' files take over 80 % of their disk budget on node { $node } at { $site }
 alarm-recordings-filling = the recordings volume of node { $node } at { $site } is full or will be within days
 alarm-recordings-damaged = node { $node } at { $site } has damaged or unreadable recordings

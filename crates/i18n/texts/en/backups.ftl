@@ -1,7 +1,7 @@
 ### Backup and restore.
 
 backup-assets-missing-remedy = upload the audio of these prompts again, then take a new backup: { $prompts }
-backup-assets-missing-warning = warning: this backup lacks audio or lists that every node had lost (files: { $count }). All other data is complete
+backup-assets-missing-warning = warning: this backup lacks audio, lists or contacts' files that every node had lost (files: { $count }). All other data is complete
 backup-ca-key-included = key included, protected by a passphrase
 backup-ca-key-missing = key not included: all identities must be reissued after a restore
 backup-ca-key-unavailable-warning = warning: this backup does not include the CA key, because no reachable node has it. Restore it with --authority and your offline copy of the key

@@ -69,6 +69,7 @@ alarm-inbox-send-failing = ящик { $inbox } не может отправля�
 alarm-crm-failing = поиск в CRM на площадке { $site } не работает: { $why }
 alarm-webhook-failing = не удаётся доставить события вебхуку { $webhook }: { $why }
 alarm-transcription-failing = распознавание речи на площадке { $site } не работает: { $why }
+alarm-files-lost = узел { $node } ({ $site }) сообщает, что некоторые файлы обращений утрачены на всех узлах
 alarm-files-filling = файлы обращений занимают более 80 % своей дисковой квоты на узле { $node } ({ $site })
 alarm-recordings-filling = том с записями разговоров на узле { $node } ({ $site }) заполнен или заполнится за несколько дней
 alarm-recordings-damaged = на узле { $node } ({ $site }) есть повреждённые или недоступные записи разговоров

@@ -69,6 +69,7 @@ alarm-inbox-send-failing = скринька { $inbox } не може надси�
 alarm-crm-failing = пошук у CRM на майданчику { $site } не працює: { $why }
 alarm-webhook-failing = не вдається доставити події вебхуку { $webhook }: { $why }
 alarm-transcription-failing = розпізнавання мовлення на майданчику { $site } не працює: { $why }
+alarm-files-lost = вузол { $node } ({ $site }) повідомляє, що деякі файли звернень втрачено на всіх вузлах
 alarm-files-filling = файли звернень займають понад 80 % своєї дискової квоти на вузлі { $node } ({ $site })
 alarm-recordings-filling = том із записами розмов на вузлі { $node } ({ $site }) заповнений або заповниться за кілька днів
 alarm-recordings-damaged = вузол { $node } ({ $site }) має пошкоджені або недоступні записи розмов

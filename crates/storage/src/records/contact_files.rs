@@ -25,6 +25,8 @@ pub(super) type FileReferences = BTreeMap<(u64, u32), Asset>;
 pub(super) struct ContactFiles {
     references: FileReferences,
     released: BTreeSet<AssetId>,
+    /// The number of references that backfilled segments have added since startup.
+    backfilled: usize,
     /// Whether the fields include what was on disk at startup.
     is_loaded: bool,
 }
@@ -63,12 +65,18 @@ impl RecordStore {
         files.is_loaded.then(|| files.references.values().copied().collect())
     }
 
+    /// Returns the number of file records that have been backfilled since startup. Performs no I/O.
+    pub fn backfilled_file_count(&self) -> usize {
+        self.files().backfilled
+    }
+
     /// Returns the assets of deleted records. Other records may still keep them. Performs no I/O.
     pub fn released_files(&self) -> BTreeSet<AssetId> {
         self.files().released.clone()
     }
 
-    /// Reads the file records and the markers, unless that has been done.
+    /// Reads the file records and the markers, unless that has been done. The set lacks the files of
+    /// [unavailable](Self::unavailable) records.
     ///
     /// # Errors
     ///
@@ -83,7 +91,6 @@ impl RecordStore {
         loop {
             // Keeps a record from being deleted between its read and its insertion.
             let _upkeep = self.maintenance_lock.lock().unwrap_or_else(PoisonError::into_inner);
-            // The records of a corrupt segment are added when a peer's copy replaces it.
             let (page, _) = self.find_skipping_corrupt(&query)?;
             self.files().references.extend(file_references(&page.records));
             query.after = page.next;
@@ -127,9 +134,14 @@ impl RecordStore {
         Ok(())
     }
 
-    /// Adds the file records among `records`, which are about to be written.
-    pub(super) fn keep_files(&self, records: &[&LoggedRecord]) {
-        self.files().references.extend(file_references(records.iter().copied()));
+    /// Adds the file records among `records`.
+    pub(super) fn keep_files<'a>(&self, records: impl IntoIterator<Item = &'a LoggedRecord>) {
+        let (added, is_backfill) = (file_references(records), self.backfilling().is_some());
+        let mut files = self.files();
+        if is_backfill {
+            files.backfilled += added.len();
+        }
+        files.references.extend(added);
     }
 
     /// Releases the assets of records that are about to be deleted.

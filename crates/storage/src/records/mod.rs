@@ -303,7 +303,7 @@ impl RecordStore {
         records: &[&LoggedRecord],
     ) -> Result<(), StorageError> {
         // The files go first, so that they are listed whenever `covered_to` includes them.
-        self.keep_files(records);
+        self.keep_files(records.iter().copied());
         let (segment, keys) = self.segments.append(range, records)?;
         self.add_to_index(&segment, keys);
         self.columns.on_segment_written(segment.from, records);

@@ -131,7 +131,11 @@ impl RecordStore {
             Ok((segment, placed)) => {
                 let records = placed.iter().map(|placed| (&placed.record, placed.offset));
                 self.index.add(&segment, build_keys(records))?;
-                self.damaged().remove(&from);
+                let was_damaged = self.damaged().contains(&from);
+                if was_damaged {
+                    self.keep_files(placed.iter().map(|placed| &placed.record));
+                    self.damaged().remove(&from);
+                }
             }
             Err(error @ StorageError::Io { .. }) => return Err(error),
             Err(error) => {

@@ -361,12 +361,16 @@ impl<RT: AsyncRuntime> BackupsService<RT> {
         assets.extend(self.node.state().view().centre().assets());
         let is_erased = erasure::wait_for::<RT>(erasure_index, self.node.state(), &self.records);
         let awaits_erasure = !is_erased.await;
-        // Contacts' files are too many to verify before the response, so only missing ones count.
         let mut files = self.node.assets().contact_files(self.node.state()).await?;
-        assets.extend(self.node.assets().store().missing(&files));
         files.retain(|file| !assets.contains(file));
         let mut assets = self.gather_assets(assets, stored.as_ref()).await?;
-        assets.extend(files);
+        // Contacts' files are too many to verify before the response, so only absent ones are gathered.
+        let absent = BTreeSet::from_iter(self.node.assets().store().missing(&files));
+        assets.extend(files.difference(&absent));
+        let absent_count = absent.len();
+        let gathered = self.gather_assets(absent, stored.as_ref()).await?;
+        let lost_files = (absent_count - gathered.len()) as u64;
+        assets.extend(gathered);
         let to = snapshot.meta.last_log_id.map_or(0, |id| id.index);
         let mut segments = self.records.segment_files(to);
         // A corrupt file counts as a gap.
@@ -393,6 +397,7 @@ impl<RT: AsyncRuntime> BackupsService<RT> {
             incomplete_until_ms: incomplete_until.map(|time| time.0.min(taken_ms)),
             awaits_erasure,
             assets,
+            lost_files,
             asset_store: self.node.assets().store().clone(),
             sealed_ca,
             stored,

@@ -44,6 +44,12 @@ pub(crate) fn peer_may_have_more<RT: AsyncRuntime>(node: &Node<RT>) -> bool {
     may_be_on_peer(&own, others)
 }
 
+/// Returns whether `node` cannot read records that may still exist, in a corrupt file or on a peer.
+pub(crate) fn has_recoverable_gap<RT: AsyncRuntime>(node: &Node<RT>) -> bool {
+    let unavailable = node.records().unavailable();
+    !unavailable.is_empty() && (unavailable != node.records().missing() || peer_may_have_more(node))
+}
+
 /// Builds the error for a lookup that found nothing.
 ///
 /// `error` is used if the records are complete, and `incomplete` indicates that some may be

@@ -281,6 +281,9 @@ pub(super) fn evaluate_rules(facts: &AlarmFacts) -> BTreeMap<AlarmId, WantedAlar
         if vitals.has_filling_file_budget {
             want(false, "files-filling", node, alarm::files_filling(node, site));
         }
+        if vitals.has_lost_files {
+            want(false, "files-lost", node, alarm::files_lost(node, site));
+        }
         if vitals.has_filling_recordings_volume {
             want(false, "recordings-filling", node, alarm::recordings_filling(node, site));
         }

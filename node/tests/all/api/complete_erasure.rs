@@ -146,44 +146,6 @@ async fn voicemail_from_before_the_erasure_is_discarded() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn closed_voicemail_plays_on_every_node_until_the_erasure() {
-    let centre = TestCentre::open("").await;
-    let mut queue = QueueConfig::new(QueueId::new("mailbox").unwrap(), label("Mailbox"));
-    queue.channels = Channels::of(&[Channel::Message]);
-    centre.configure(ConfigCommand::PutQueue { config: queue, expected: None }).await;
-    let voicemails = |node, who| VoicemailsClient::with_origin(centre.channel(node, who), origin());
-    let voicemail = api::DeliverVoicemailRequest {
-        contact: "vm-1".into(),
-        queue: "mailbox".into(),
-        attributes: attributes(&[("from", NUMBER)]),
-        wav: wav::encode(&[7; 16_000]).into(),
-        age_ms: 0,
-    };
-    retry_until_committed(async || voicemails(1, "edge").deliver(voicemail.clone()).await).await;
-    let remove =
-        contact_command::Command::Remove(contact_command::Remove { contact: "vm-1".into() });
-    let command = Some(stored::ContactCommand { command: Some(remove) });
-    let reason = Some("duplicate".to_owned());
-    let remove = api::SteerContactRequest { request: Some(request()), reason, command };
-    let close = async || centre.administration(1, "sasha").steer_contact(remove.clone()).await;
-    retry_until_committed(close).await;
-    centre.cluster.assert_converged().await;
-    assert!(centre.cluster.node(1).state().view().centre().assets().is_empty());
-
-    let get = || api::GetVoicemailAudioRequest { contact: "vm-1".into() };
-    for node in 1..=3 {
-        let audio = with_retry(async || voicemails(node, "sasha").get_audio(get()).await).await;
-        assert_eq!(audio.wav, voicemail.wav, "node {node}");
-    }
-    let hidden = voicemails(1, "anna").get_audio(get()).await;
-    assert_eq!(hidden.unwrap_err().code(), tonic::Code::NotFound);
-    erase(&centre).await;
-    centre.cluster.assert_converged().await;
-    let erased = voicemails(1, "sasha").get_audio(get()).await;
-    assert_eq!(erased.unwrap_err().code(), tonic::Code::NotFound);
-}
-
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn erasure_releases_only_its_own_customers_draft_files() {
     let centre = TestCentre::open("").await;
     let billing = QueueId::new("billing").unwrap();

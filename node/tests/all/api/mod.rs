@@ -6,6 +6,7 @@ mod call_consent;
 mod centre;
 mod commands;
 mod complete_erasure;
+mod contact_files;
 mod customer_links;
 mod customer_spellings;
 mod dashboards;

@@ -4,7 +4,7 @@ import {get} from '../../core/api.js'
 import {h, icon, patch} from '../../core/dom.js'
 import {formatDuration, formatPhone, formatRecent, joinParts, timeZone} from '../../core/format.js'
 import {t} from '../../core/i18n.js'
-import {pastDetails, transcriptLink, voicemailLink} from './customer-pane.js'
+import {pastDetails, transcriptLink} from './customer-pane.js'
 import {channelIcon, isCall, outcomeName, parseNumber} from './model.js'
 import {dial} from './toolbar.js'
 
@@ -21,7 +21,7 @@ function contactItem(workspace, found, isOwn) {
   const address = found.address ? formatPhone(found.address) : ''
   const name = found.name || address || t('agent-unknown-customer')
   const number = isCall(found) && parseNumber(found.address ?? '')
-  const isReadable = isOwn || found.agent === workspace.agent
+  const hasTranscript = Boolean(found.messages) && (isOwn || found.agent === workspace.agent)
   const call = {
     icon: 'phone',
     iconOnly: true,
@@ -43,8 +43,7 @@ function contactItem(workspace, found, isOwn) {
       {class: 'lines found__outcome'},
       h('span', null, h('bdi', null, outcomeName(found, workspace.choices.dispositions))),
       found.notes && h('small', {class: 'note', dir: 'auto'}, found.notes),
-      isReadable && Boolean(found.messages) && h('span', null, transcriptLink(workspace, found.contact, name)),
-      isReadable && found.voicemail && h('span', null, voicemailLink(workspace, found.contact, name)),
+      hasTranscript && h('span', null, transcriptLink(workspace, found.contact, name)),
     ),
     h(
       'div',

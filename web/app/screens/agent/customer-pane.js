@@ -48,7 +48,7 @@ export function transcriptLink(workspace, contact, subtitle) {
 }
 
 /** @param {Workspace} workspace @param {string} contact @param {string} subtitle */
-export function voicemailLink(workspace, contact, subtitle) {
+function voicemailLink(workspace, contact, subtitle) {
   const open = async () => (await lazy.conversation()).openVoicemail(contact, subtitle)
   return h(
     'button',

@@ -173,6 +173,7 @@ function drawerContent(record, directory, url, signal) {
       record.recording && hasRole('listener') && recordingSection(contact, {directory, signal}),
       record.channel === 'message' &&
         record.attributes.voicemail &&
+        hasRole('listener') &&
         h('div', null, button(t('voicemail-play'), {icon: 'voicemail', onclick: () => openVoicemail(contact, title)})),
       record.notes && section(t('contacts-notes'), h('p', {class: 'record__notes', dir: 'auto'}, record.notes)),
       h(

@@ -110,7 +110,7 @@ fn records_keep_screenshots_from_before_and_after_finalisation() {
     s.apply_ok("olena", acd::command::ClusterCommand::RaiseVersion { to });
     post(&mut s, image("t", 2, 22));
     assert_eq!((recorded_sizes(&s), s.centre.assets().len()), (vec![11, 22], 2));
-    s.end(&id);
+    read(&mut s, &id);
     s.complete(&id);
     assert_eq!((s.centre.assets().len(), s.centre.discarded_screenshots().count()), (0, 0));
 }

@@ -69,6 +69,23 @@ fn adapter_uses_only_its_own_inbox() {
 }
 
 #[test]
+fn finalisation_records_the_files_of_undelivered_replies() {
+    let (mut s, id) = answered_at(level::CONTACT_FILES - 1, Channel::Email);
+    let file = v1::MessageAttachment { asset: Some(asset(1).into()), ..Default::default() };
+    let content = v1::MessageContent { attachments: vec![file], ..Default::default() };
+    let (content, token) = (MessageContent::new(content).unwrap(), s.token(&id));
+    let send = C::Send { contact: contact(&id), token, id: label("1"), content, read: None };
+    s.apply_ok("anna", send);
+    s.complete(&id);
+    s.apply_ok("olena", ClusterCommand::RaiseVersion { to: level::CONTACT_FILES });
+    let files = s.records.iter().filter_map(|record| match record {
+        Record::File(file) => Some((file.asset, file.about.value("customer"))),
+        _ => None,
+    });
+    assert_eq!(Vec::from_iter(files), [(asset(1), Some(CUSTOMER.to_owned()))]);
+}
+
+#[test]
 fn reply_and_attachment_outlive_the_contact_until_delivery() {
     let (mut s, id) = answered(Channel::Email);
     let with_file = |asset| {

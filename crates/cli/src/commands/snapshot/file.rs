@@ -63,7 +63,7 @@ pub(super) struct BackupSummary {
     authority: bool,
     /// Whether the whole backup is encrypted.
     encrypted: bool,
-    /// The number of audio files that the state names and the backup lacks.
+    /// The number of assets that the state or the records name and the backup lacks.
     missing_assets: usize,
     /// The prompts that lack audio in at least one language.
     incomplete_prompts: Vec<String>,
@@ -272,7 +272,7 @@ impl<'a> Verifier<'a> {
             awaits_erasure: head.awaits_erasure,
             authority: has_ca,
             encrypted,
-            missing_assets: centre.assets().difference(&assets).count(),
+            missing_assets: centre.assets().difference(&assets).count() + head.lost_files as usize,
             incomplete_prompts: incomplete_prompts.map(|prompt| prompt.id.to_string()).collect(),
         })
     }

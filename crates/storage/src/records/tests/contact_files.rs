@@ -5,6 +5,7 @@ use acd::record::ContactFile;
 
 use super::messages::{closed, named, write_each};
 use super::*;
+use crate::assets::{AssetStore, DISCARDED_GRACE_PERIOD};
 
 fn asset(n: u8) -> Asset {
     Asset { id: AssetId([n; 32]), bytes: 9 }
@@ -34,6 +35,31 @@ fn files_are_kept_until_their_contact_expires() {
     while store.expire(expiry, nothing_live).unwrap() {}
     assert_eq!(store.file_assets(), Some([asset(2)].into()));
     assert_eq!(store.released_files(), [asset(1).id].into());
+}
+
+#[test]
+fn erased_file_is_deleted_from_the_disk_after_a_restart() {
+    let dir = new_dir();
+    let store = in_files(&dir);
+    let assets = AssetStore::open(store.disk.clone()).unwrap();
+    let stored = [(1, "olena"), (2, "petro")].map(|(n, customer)| {
+        let (contact, asset) = (contact(n).contact, assets.insert(customer.as_bytes()).unwrap());
+        let file = ContactFile { contact, asset, about: named(customer), is_voicemail: true };
+        (asset, [Record::File(Box::new(file)), closed(n, named(customer))])
+    });
+    let kept = stored[1].0;
+    write_each(&store, stored.into_iter().flat_map(|(_, records)| records));
+    let erased = ErasedCustomers::with_erasures(Erasures::of_all(5, [hashed(5, "olena")], 6));
+    while store.erase_step(&erased, nothing_live).unwrap() {}
+    drop(store);
+
+    let store = in_files(&dir);
+    store.load_files().unwrap();
+    for now in [0, DISCARDED_GRACE_PERIOD.0].map(LogTime) {
+        assets.collect(&store.file_assets().unwrap(), &store.released_files(), now).unwrap();
+        store.prune_released_files(|id| assets.contains(id)).unwrap();
+    }
+    assert_eq!(store.disk.list(crate::assets::ASSET_DIR).unwrap(), [kept.id.to_string()]);
 }
 
 #[test]

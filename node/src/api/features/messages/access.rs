@@ -114,6 +114,23 @@ fn can_read_closed(state: &ReplicaState, principal: &PrincipalId, record: &Conta
     if scope.is_ok_and(|scope| scope.is_record_visible(record)) {
         return true;
     }
+    let own = {
+        let view = state.view();
+        let agent = agent_of(view.centre(), principal);
+        let agent = agent.filter(|agent| record.agents().contains(&agent.id()));
+        agent.map(|agent| (view.centre().board(), agent.clone()))
+    };
+    own.is_some_and(|(board, agent)| board.past_seen(&agent, None).has(&record.queue))
+        || is_in_current_history(state, principal, record)
+}
+
+/// Returns whether a closed contact is in the history of a customer whom the agent `principal` is
+/// serving.
+pub(super) fn is_in_current_history(
+    state: &ReplicaState,
+    principal: &PrincipalId,
+    record: &ContactRecord,
+) -> bool {
     let (board, agent, current) = {
         let view = state.view();
         let centre = view.centre();
@@ -121,13 +138,11 @@ fn can_read_closed(state: &ReplicaState, principal: &PrincipalId, record: &Conta
         let current = current_contacts(centre, agent).filter_map(|id| centre.contact_slot(id));
         (centre.board(), agent.clone(), current.collect::<Vec<_>>())
     };
-    let is_visible =
-        |current: Option<&Contact>| board.past_seen(&agent, current).has(&record.queue);
+    let is_visible = |current: &Contact| board.past_seen(&agent, Some(current)).has(&record.queue);
     let is_same_customer = |current: &Contact| {
         let both = current.established_customer().zip(record.customer());
         both.is_some_and(|(current, past)| customer_id_variants(&board, &current).contains(&past))
     };
     let mut current = current.into_iter().map(|slot| board.contact(slot));
-    record.agents().contains(&agent.id()) && is_visible(None)
-        || current.any(|contact| is_same_customer(contact) && is_visible(Some(contact)))
+    current.any(|contact| is_same_customer(contact) && is_visible(contact))
 }

@@ -101,7 +101,8 @@ impl<RT: AsyncRuntime> MessagesService<RT> {
             Asset::try_from(file?.asset?).ok()
         });
         let not_stored = || errors::not_found(error_text!("screenshot-expired"));
-        match self.node.assets().read(asset.ok_or_else(not_stored)?).await {
+        let asset = asset.ok_or_else(not_stored)?;
+        match self.node.assets().read_contact_file(asset, self.node.state()).await {
             Err(status) if status.code() == Code::NotFound => Err(not_stored()),
             content => Ok(api::AttachmentContent { content: content? }),
         }

@@ -1,4 +1,4 @@
-//! Finds a voicemail's audio for a reader. A voicemail is a message, and follows the same rules.
+//! Finds a voicemail's audio for a listener, its assigned agent, or an agent who serves its customer.
 
 use acd::asset::Asset;
 use acd::ids::{ContactId, PrincipalId};
@@ -11,9 +11,9 @@ use storage::records::{ErasedCustomers, LoggedRecord, SearchKey};
 use tokio::sync::OwnedSemaphorePermit;
 use tonic::Status;
 
-use super::access::read_access;
+use super::access::{is_assigned, is_in_current_history};
 use super::records::MessageReader;
-use crate::api::auth::permissions::scope_of;
+use crate::api::auth::permissions::{READER_ROLES, scope_of};
 use crate::api::auth::visibility::{VisibleScope, is_live_contact_in_scope};
 use crate::api::common::missing_records::not_found;
 use crate::api::reads::service::{not_found_status, pagination};
@@ -24,7 +24,8 @@ use crate::node::Node;
 ///
 /// # Errors
 ///
-/// Fails with `NotFound` if there is no such voicemail, or if it is hidden from `principal`.
+/// Fails with `NotFound` if there is no such voicemail, or if it is hidden from `principal`. A
+/// reader who is no listener gets `PermissionDenied` instead, so that an export reports the gap.
 pub(in crate::api::features) async fn find_voicemail<RT: AsyncRuntime>(
     node: &Node<RT>,
     permit: OwnedSemaphorePermit,
@@ -32,6 +33,12 @@ pub(in crate::api::features) async fn find_voicemail<RT: AsyncRuntime>(
     id: &ContactId,
 ) -> Result<Asset, Status> {
     let reader = MessageReader::new(node.records(), node.state());
+    let denial = {
+        let view = node.state().view();
+        let is_reader = scope_of(view.centre(), principal, READER_ROLES).is_ok();
+        let denial = scope_of(view.centre(), principal, &[Listener]).err().filter(|_| is_reader);
+        denial.map(|denial| denial.status("/quorumcall.api.v1.Voicemails/GetAudio"))
+    };
     let (principal, contact) = (principal.clone(), id.clone());
     let result = RT::spawn_blocking(move || {
         let _permit = permit;
@@ -41,7 +48,7 @@ pub(in crate::api::features) async fn find_voicemail<RT: AsyncRuntime>(
     let result = result.await.map_err(|error| errors::unavailable(errors::relayed(error)))?;
     let (audio, incomplete) = result.map_err(pagination::refused)?;
     let unknown = || errors::text_of(&not_found_status("voicemail", id.as_str()));
-    audio.ok_or_else(|| not_found(node, unknown(), incomplete))
+    audio.ok_or_else(|| denial.unwrap_or_else(|| not_found(node, unknown(), incomplete)))
 }
 
 fn readable_audio(
@@ -55,20 +62,17 @@ fn readable_audio(
         centre.contact(id).map(|contact| {
             let scope = scope_of(centre, principal, &[Listener]);
             let may_listen = scope.is_ok_and(|it| is_live_contact_in_scope(&it, centre, contact));
-            (centre.voicemail(id), may_listen)
+            centre.voicemail(id).filter(|_| may_listen || is_assigned(centre, principal, id))
         })
     };
-    let (audio, may_listen) = match live {
-        Some(live) => live,
-        None => {
-            let Some(record) = reader.closed_contact(id)? else { return Ok(None) };
-            let scope = VisibleScope::for_principal(principal, &[Listener], &reader.state);
-            let may_listen = scope.is_ok_and(|it| it.is_record_visible(&record));
-            (recorded_audio(reader, id, record.arrived)?, may_listen)
-        }
-    };
-    let is_allowed = may_listen || read_access(reader, principal, id)?.is_some();
-    Ok(audio.filter(|_| is_allowed))
+    if let Some(audio) = live {
+        return Ok(audio);
+    }
+    let Some(record) = reader.closed_contact(id)? else { return Ok(None) };
+    let scope = VisibleScope::for_principal(principal, &[Listener], &reader.state);
+    let is_allowed = scope.is_ok_and(|it| it.is_record_visible(&record))
+        || is_in_current_history(&reader.state, principal, &record);
+    if is_allowed { recorded_audio(reader, id, record.arrived) } else { Ok(None) }
 }
 
 /// Ignores the records before `arrived`, which belong to another contact with the same id.

@@ -1,4 +1,4 @@
-//! The `Voicemails` service: delivery by connectors, and playback for the contact's readers.
+//! The `Voicemails` service: delivery by connectors, and playback for agents and listeners.
 
 use std::sync::Arc;
 
@@ -14,7 +14,7 @@ use acd::level;
 use acd::record::customers;
 use acd::rejection::Rejection;
 use acd::reply::Reply;
-use acd::roles::Role::{Admin, Agent, Ingress, Listener, Operator, Supervisor, Viewer};
+use acd::roles::Role::{Agent, Ingress, Listener};
 use acd::text::Attributes;
 use acd::time::LogTime;
 use i18n::error_text;
@@ -48,12 +48,8 @@ const CONCURRENT_LOOKUPS_MAX: usize = 4;
 
 pub(super) const METHODS: &[Method] = &[
     Method::new("/quorumcall.api.v1.Voicemails/Deliver", AnyOf(&[Ingress]), Commands),
-    Method::new(
-        "/quorumcall.api.v1.Voicemails/GetAudio",
-        AnyOf(&[Viewer, Supervisor, Operator, Admin, Agent, Listener]),
-        Filtered,
-    )
-    .api_keys(ApiKeyUse::WithQuorum),
+    Method::new("/quorumcall.api.v1.Voicemails/GetAudio", AnyOf(&[Agent, Listener]), Filtered)
+        .api_keys(ApiKeyUse::WithQuorum),
 ];
 pub(super) const SECTIONS: &[SessionSection] = &[];
 pub(super) const GAUGES: &[StateGauge] = &[StateGauge {
@@ -144,7 +140,7 @@ impl<RT: AsyncRuntime> Voicemails for VoicemailService<RT> {
         ensure_erasures_applied(&self.node).await?;
         let permit = ReadsService::<RT>::acquire_permit(&self.lookups).await?;
         let audio = find_voicemail(&self.node, permit, &caller.principal, &id).await?;
-        let wav = self.node.assets().read(audio).await?;
+        let wav = self.node.assets().read_contact_file(audio, self.node.state()).await?;
         audit_customer_read(&self.node, &caller, Some(id.as_str()), None).await?;
         Ok(Response::new(api::VoicemailAudio { wav }))
     }

@@ -31,6 +31,8 @@ pub(crate) struct UnreachedFilter<'a> {
     board: &'a Board,
     /// Customers with a live contact, keyed by each of their ids and numbers.
     live_customers: BTreeMap<String, Vec<CustomerIdentifiers>>,
+    /// Whether every unanswered contact counts as unserved, because the query names the outcomes.
+    includes_unanswered: bool,
 }
 
 impl<'a> UnreachedFilter<'a> {
@@ -47,7 +49,25 @@ impl<'a> UnreachedFilter<'a> {
                 live_customers.entry(name.clone()).or_default().push(names.clone());
             }
         }
-        Self { customers, board, live_customers }
+        Self { customers, board, live_customers, includes_unanswered: false }
+    }
+
+    /// Sets whether every unanswered contact counts as unserved, such as a failed outbound call.
+    pub fn including_unanswered(self, includes_unanswered: bool) -> Self {
+        Self { includes_unanswered, ..self }
+    }
+
+    fn status_of(&self, contact: &ContactRecord) -> ServiceStatus {
+        // An unanswered orphan is a conversation that its ingress reported late.
+        let is_unanswered = contact.answered.is_none()
+            && contact.consult_of.is_none()
+            && contact.outcome != record::Outcome::Orphaned;
+        match ServiceStatus::of(contact) {
+            ServiceStatus::Neutral if self.includes_unanswered && is_unanswered => {
+                ServiceStatus::Unserved(contact.entered_queue)
+            }
+            status => status,
+        }
     }
 
     /// Returns whether `contact` left its customer unserved, no agent has served the customer since,
@@ -62,13 +82,42 @@ impl<'a> UnreachedFilter<'a> {
         &self,
         logged: &LoggedRecord,
         contact: &ContactRecord,
+        supersedes: impl FnMut(&LoggedRecord, &ContactRecord) -> Result<bool, StorageError>,
+    ) -> Result<bool, StorageError> {
+        let ServiceStatus::Unserved(since) = self.status_of(contact) else { return Ok(false) };
+        let Some(names) = self.reachable_identifiers(contact) else { return Ok(false) };
+        Ok(!self.is_customer_present(&names)
+            && self.is_outstanding(logged, since, &names, supersedes)?)
+    }
+
+    /// Returns whether any query can list `logged`, now or later. Unlike [`matches`](Self::matches),
+    /// this ignores what can be undone: live contacts, later unserved contacts and customer links.
+    ///
+    /// # Errors
+    ///
+    /// Returns any error from [`CustomerLookup::any`] or `is_dismissed`.
+    pub fn is_open(
+        &self,
+        logged: &LoggedRecord,
+        is_dismissed: impl Fn(&LoggedRecord) -> Result<bool, StorageError>,
+    ) -> Result<bool, StorageError> {
+        let Record::Contact(contact) = &logged.record else { return Ok(false) };
+        let ServiceStatus::Unserved(since) = self.status_of(contact) else { return Ok(false) };
+        let Some(names) = self.reachable_identifiers(contact) else { return Ok(false) };
+        let ids: Vec<_> = names.all().cloned().collect();
+        let is_outstanding = !self.board.customer_links(&ids).is_empty()
+            || self.is_outstanding(logged, since, &names, |later, _| is_dismissed(later))?;
+        Ok(is_outstanding && !is_dismissed(logged)?)
+    }
+
+    /// Returns whether no contact after `since` has served the customer, or `supersedes` `logged`.
+    fn is_outstanding(
+        &self,
+        logged: &LoggedRecord,
+        since: LogTime,
+        names: &CustomerIdentifiers,
         mut supersedes: impl FnMut(&LoggedRecord, &ContactRecord) -> Result<bool, StorageError>,
     ) -> Result<bool, StorageError> {
-        let ServiceStatus::Unserved(since) = ServiceStatus::of(contact) else { return Ok(false) };
-        let Some(names) = self.reachable_identifiers(contact) else { return Ok(false) };
-        if self.is_customer_present(&names) {
-            return Ok(false);
-        }
         // Contacts are compared by time, because a voicemail or a cut call may close after the
         // call that settles it.
         let own = (since, logged.index, logged.ordinal);
@@ -80,7 +129,7 @@ impl<'a> UnreachedFilter<'a> {
                     others += 1;
                     return Ok(others > OTHER_CONTACTS_MAX);
                 }
-                Ok(match ServiceStatus::of(other) {
+                Ok(match self.status_of(other) {
                     ServiceStatus::Served(answered) => answered >= since,
                     ServiceStatus::Unserved(other_since) => {
                         (other_since, later.index, later.ordinal) > own
@@ -99,7 +148,7 @@ impl<'a> UnreachedFilter<'a> {
     }
 
     /// Returns the identifiers under which a contact's customer can be reached, or `None` for a
-    /// withheld number and for a chat visitor who left no address.
+    /// withheld number without a voicemail, and for a chat visitor who left no address.
     fn reachable_identifiers(&self, contact: &ContactRecord) -> Option<CustomerIdentifiers> {
         let mut names = CustomerIdentifiers::of(self.board, contact);
         if contact.channel == Channel::Chat && contact.conversation.is_some() {
@@ -109,7 +158,11 @@ impl<'a> UnreachedFilter<'a> {
             names.numbers.push(canonical(&address).into_owned());
             return Some(names);
         }
-        let customer = contact.customer()?;
+        let Some(customer) = contact.customer() else {
+            // The message may name a number, so it stays listed until it is dismissed.
+            let unknown = CustomerIdentifiers { ids: Vec::new(), numbers: Vec::new() };
+            return acd::features::voicemail::is_voicemail(contact).then_some(unknown);
+        };
         // Placeholders such as `anonymous` are shared by all callers who withhold their number.
         names.numbers.retain(|number| *number == customer || !is_withheld(number));
         Some(names)
@@ -246,8 +299,7 @@ mod tests {
                 let (_dir, store) = store_of(&all[..on_disk]);
                 let recent: Vec<_> = all[on_disk..].iter().cloned().map(Arc::new).collect();
                 let customers = CustomerLookup::new(&store, &recent);
-                let unreached =
-                    UnreachedFilter { customers, board: &board, live_customers: BTreeMap::new() };
+                let unreached = UnreachedFilter::new(customers, &board);
                 let is_unreached = unreached.matches(&all[0], &gave_up, |_, _| Ok(false)).unwrap();
                 let (before, after) = (gave_up.customers(), later.customers());
                 let is_expected = !(is_same && is_answered);
@@ -288,8 +340,7 @@ mod tests {
                 let (_dir, store) = store_of(&all[..on_disk]);
                 let recent: Vec<_> = all[on_disk..].iter().cloned().map(Arc::new).collect();
                 let customers = CustomerLookup::new(&store, &recent);
-                let unreached =
-                    UnreachedFilter { customers, board: &board, live_customers: BTreeMap::new() };
+                let unreached = UnreachedFilter::new(customers, &board);
                 let matches = unreached.matches(&all[1], &cut_off, |_, _| Ok(false)).unwrap();
                 assert_eq!(matches, is_listed, "{outcome:?}, {other_answered}, {on_disk} on disk");
             }
@@ -317,10 +368,65 @@ mod tests {
             let all: Vec<_> = logged.collect();
             let (_dir, store) = store_of(&all);
             let customers = CustomerLookup::new(&store, &[]);
-            let unreached =
-                UnreachedFilter { customers, board: &board, live_customers: BTreeMap::new() };
+            let unreached = UnreachedFilter::new(customers, &board);
             let is_listed = unreached.matches(&all[1], &voicemail, |_, _| Ok(true)).unwrap();
             assert_eq!(is_listed, answered.is_none(), "{outcome:?}");
+        }
+    }
+
+    #[test]
+    fn withheld_number_is_listed_only_with_a_voicemail() {
+        let (board, (_dir, store)) = (Centre::new().board(), store_of(&[]));
+        for (ingress, is_listed) in [("quorumcall.voicemail", true), ("pbx", false)] {
+            let record = ContactRecord {
+                outcome: Outcome::Removed,
+                ingress: acd::ids::PrincipalId::new(ingress).unwrap(),
+                attributes: Attributes::default().with_prepended("from", "anonymous").unwrap(),
+                ..contact(1)
+            };
+            let own = Record::Contact(Box::new(record.clone()));
+            let logged = LoggedRecord { index: 1, ordinal: 0, timestamp: LogTime(1), record: own };
+            let customers = CustomerLookup::new(&store, &[]);
+            let unreached = UnreachedFilter::new(customers, &board);
+            assert_eq!(unreached.matches(&logged, &record, |_, _| Ok(true)).unwrap(), is_listed);
+        }
+    }
+
+    #[test]
+    fn failed_outbound_call_is_listed_only_by_its_outcome() {
+        let call = ContactRecord {
+            channel: Channel::Outgoing,
+            outcome: Outcome::Busy,
+            answered: None,
+            attributes: Attributes::default().with_prepended("to", "+380441234567").unwrap(),
+            ..contact(1)
+        };
+        let record = Record::Contact(Box::new(call.clone()));
+        let logged = LoggedRecord { index: 1, ordinal: 0, timestamp: LogTime(1_000), record };
+        let ((_dir, store), board) = (store_of(&[]), Centre::new().board());
+        for has_outcomes in [false, true] {
+            let unreached = UnreachedFilter::new(CustomerLookup::new(&store, &[]), &board)
+                .including_unanswered(has_outcomes);
+            assert_eq!(unreached.matches(&logged, &call, |_, _| Ok(true)).unwrap(), has_outcomes);
+        }
+    }
+
+    #[test]
+    fn earlier_attempt_stays_open_until_the_later_one_is_dismissed() {
+        let logged = |index: u64| {
+            let record = Record::Contact(Box::new(ContactRecord {
+                outcome: Outcome::Abandoned,
+                attributes: Attributes::default().with_prepended("from", "+380441234567").unwrap(),
+                ..contact(index)
+            }));
+            LoggedRecord { index, ordinal: 0, timestamp: LogTime(1_000 * index), record }
+        };
+        let (all, board) = ([logged(1), logged(2)], Centre::new().board());
+        let (_dir, store) = store_of(&all);
+        let unreached = UnreachedFilter::new(CustomerLookup::new(&store, &[]), &board);
+        for (dismissed, expected) in [(0, [true, true]), (1, [false, true]), (2, [false, false])] {
+            let is_open = |logged| unreached.is_open(logged, |it| Ok(it.index == dismissed));
+            assert_eq!(all.each_ref().map(|logged| is_open(logged).unwrap()), expected);
         }
     }
 
@@ -346,8 +452,7 @@ mod tests {
         for (board, is_listed) in [(Centre::new().board(), true), (board_for_country("380"), false)]
         {
             let customers = CustomerLookup::new(&store, &recent);
-            let unreached =
-                UnreachedFilter { customers, board: &board, live_customers: BTreeMap::new() };
+            let unreached = UnreachedFilter::new(customers, &board);
             let matches = unreached.matches(&recent[0], &all[0], |_, _| Ok(false)).unwrap();
             assert_eq!(matches, is_listed);
         }
@@ -385,8 +490,7 @@ mod tests {
             let histories = HistoryReader::new(&store, recent.iter().map(Arc::as_ref));
             let mut places = ListPositions::new(&store, &recent, &histories, &filter, false, &by);
             let customers = CustomerLookup::new(&store, &recent);
-            let unreached =
-                UnreachedFilter { customers, board: &board, live_customers: BTreeMap::new() };
+            let unreached = UnreachedFilter::new(customers, &board);
             let mut listed = Vec::new();
             for logged in &all {
                 let Some(own) = places.contact_at(logged).unwrap() else { continue };
