@@ -146,10 +146,11 @@ impl Board {
         rows.collect()
     }
 
-    /// Returns the queue with the longest current wait, and that wait. Ties go to the lowest queue
-    /// id. Scans all contacts.
+    /// Returns the queue with the longest current wait of a call, callback or chat, and that wait.
+    /// Ties go to the lowest queue id. Scans all contacts.
     pub fn longest_wait(&self) -> Option<(QueueId, Millis)> {
-        let waiting = self.customers().filter(|contact| contact.stage == Stage::Queued);
+        let waiting =
+            self.customers().filter(|it| it.stage == Stage::Queued && it.channel.needs_ingress());
         let waits = waiting
             .map(|contact| (self.now.since(contact.entered_queue), self.queue(contact.queue).id()));
         let longest = waits.max_by(|(a, x), (b, y)| a.cmp(b).then(y.cmp(x)));

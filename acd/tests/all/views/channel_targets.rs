@@ -9,9 +9,13 @@ use acd::time::Millis;
 
 use crate::scene::*;
 
+fn blended_queue() -> QueueConfig {
+    QueueConfig { channels: all_channels(), ..queue_config("billing") }
+}
+
 fn scene() -> Scene {
     let mut s = Scene::new();
-    s.put_queue(queue_config("billing"));
+    s.put_queue(blended_queue());
     s
 }
 
@@ -30,7 +34,7 @@ fn email_keeps_the_threshold_of_its_time() {
     s.not_ready("anna", "lunch");
     answer_after_30_s(&mut s, "m1");
     let options = QueueOptions { email_threshold: Some(seconds(10)), ..QueueOptions::default() };
-    s.apply_ok("olena", Put::new(WholeQueue { options, ..queue_config("billing").into() }));
+    s.apply_ok("olena", Put::new(WholeQueue { options, ..blended_queue().into() }));
     answer_after_30_s(&mut s, "m2");
 
     let today = s.centre.queue(&queue("billing")).unwrap().metrics.today;
@@ -76,4 +80,5 @@ fn late_call_is_more_urgent_than_an_older_email() {
     let rows = board.queue_rows(None);
     assert_eq!((rows[0].oldest_wait, rows[0].most_urgent), (Some(email.wait), Some(call)));
     assert_eq!(board.queues_lately()[0].channel_waits, [call, email]);
+    assert_eq!(board.longest_wait(), Some((queue("billing"), call.wait)), "a drill's stop rule");
 }
