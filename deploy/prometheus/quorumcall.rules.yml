@@ -496,16 +496,15 @@ groups:
             agents to this queue.
           runbook: docs/operations.md#unstaffed-queue
 
-      # E-mail normally waits for hours or overnight, so queues named mail or mail-… are excluded.
       - alert: QuorumcallOldestWaits
         expr: >-
           max by (job, queue) (
-            quorumcall_queue_oldest_wait_seconds{queue!~"mail|mail-.*"}
+            quorumcall_queue_overdue_seconds
             unless on (job, instance) quorumcall:node_frozen) > 300
         for: 1m
         labels: { severity: ticket }
         annotations:
-          summary: "A contact has waited in {{ $labels.queue }} for {{ $value | humanizeDuration }}"
+          summary: "A contact in {{ $labels.queue }} has waited {{ $value | humanizeDuration }} beyond its threshold"
           description: >-
             quorumcall contact list --queue {{ $labels.queue }} lists the waiting contacts, and
             quorumcall contact explain shows why a contact is waiting.
@@ -519,7 +518,7 @@ groups:
             delta(quorumcall_queue_answered_in_target_today[30m])
             unless on (job, instance) quorumcall:node_frozen)
           / max by (job, queue) (
-            delta(quorumcall_queue_offered_today[30m]) > 20
+            delta(quorumcall_queue_offered_while_open_today[30m]) > 20
             unless on (job, instance) quorumcall:node_frozen)
           < 0.6
         for: 10m

@@ -74,7 +74,7 @@ tests:
       - { series: 'quorumcall_raft_applied_index{job="quorumcall",instance="dnipro-1"}', values: "7x60" }
       - { series: 'quorumcall_queue_unserved{job="quorumcall",instance="kyiv-1",queue="sales"}', values: "4x60" }
       - { series: 'quorumcall_queue_unserved{job="quorumcall",instance="lviv-1",queue="sales"}', values: "4x19 0x40" }
-      - { series: 'quorumcall_queue_oldest_wait_seconds{job="quorumcall",instance="kyiv-1",queue="sales"}', values: "0x19 400x40" }
+      - { series: 'quorumcall_queue_overdue_seconds{job="quorumcall",instance="kyiv-1",queue="sales"}', values: "0x19 400x40" }
       - { series: 'quorumcall_queue_stranded{job="quorumcall",instance="dnipro-1",queue="sales"}', values: "2x60" }
       - { series: 'quorumcall_site_state{job="quorumcall",instance="kyiv-1",site="lviv",state="suspect"}', values: "0x19 1x40" }
     promql_expr_test:
@@ -235,9 +235,11 @@ tests:
     interval: 1m
     input_series:
       - { series: 'up{job="quorumcall",instance="kyiv-1"}', values: "1x120" }
-      - { series: 'quorumcall_queue_offered_today{job="quorumcall",queue="billing"}', values: "0+10x59 0+10x60" }
+      - { series: 'quorumcall_queue_offered_while_open_today{job="quorumcall",queue="billing"}', values: "0+10x59 0+10x60" }
       - { series: 'quorumcall_queue_answered_in_target_today{job="quorumcall",queue="billing"}', values: "0+4x59 0+4x60" }
-      - { series: 'quorumcall_queue_offered_today{job="quorumcall",queue="sales"}', values: "0+10x59 0+10x60" }
+      # Sales also rejects callers while it is closed.
+      - { series: 'quorumcall_queue_offered_today{job="quorumcall",queue="sales"}', values: "0+30x59 0+30x60" }
+      - { series: 'quorumcall_queue_offered_while_open_today{job="quorumcall",queue="sales"}', values: "0+10x59 0+10x60" }
       - { series: 'quorumcall_queue_answered_in_target_today{job="quorumcall",queue="sales"}', values: "0+9x59 0+9x60" }
     promql_expr_test:
       - expr: 'ALERTS{alertstate="firing"}'
@@ -246,17 +248,20 @@ tests:
           - { labels: 'ALERTS{alertname="QuorumcallQueueMissesTarget",alertstate="firing",job="quorumcall",queue="billing",severity="ticket"}', value: 1 }
       - { expr: 'ALERTS{alertstate="firing"}', eval_time: 70m }
 
-  - name: an unserved queue pages, but long e-mail waits do not
+  - name: an unserved queue pages, and only waits beyond their threshold open a ticket
     interval: 15s
     input_series:
       - { series: 'up{job="quorumcall",instance="kyiv-1"}', values: "1x40" }
       - { series: 'quorumcall_queue_unserved{job="quorumcall",queue="sales"}', values: "3x40" }
       - { series: 'quorumcall_queue_unserved{job="quorumcall",queue="billing"}', values: "0x40" }
-      - { series: 'quorumcall_queue_oldest_wait_seconds{job="quorumcall",queue="mail"}', values: "9000x40" }
+      - { series: 'quorumcall_queue_oldest_wait_seconds{job="quorumcall",queue="support"}', values: "9000x40" }
+      - { series: 'quorumcall_queue_overdue_seconds{job="quorumcall",queue="support"}', values: "0x40" }
+      - { series: 'quorumcall_queue_overdue_seconds{job="quorumcall",queue="mail"}', values: "400x40" }
     promql_expr_test:
       - expr: 'ALERTS{alertstate="firing"}'
         eval_time: 1m
         exp_samples:
+          - { labels: 'ALERTS{alertname="QuorumcallOldestWaits",alertstate="firing",job="quorumcall",queue="mail",severity="ticket"}', value: 1 }
           - { labels: 'ALERTS{alertname="QuorumcallNobodyServesQueue",alertstate="firing",job="quorumcall",queue="sales",severity="page"}', value: 1 }
 
   # A disk on which one write in a hundred takes between 0.1 and 1 s.

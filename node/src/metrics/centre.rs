@@ -24,12 +24,18 @@ type DailyCounter = (&'static str, &'static str, fn(&QueueCounters) -> u32);
 /// value in milliseconds.
 type DailyDuration = (&'static str, &'static str, fn(&QueueCounters) -> u64);
 
-const DAILY_COUNTERS: [DailyCounter; 14] = [
+const DAILY_COUNTERS: [DailyCounter; 15] = [
     (
         "quorumcall_queue_offered_today",
         "Number of contacts offered today, counted when their wait ends with any outcome. For \
          offers in progress, see `quorumcall_queue_offered`.",
         |c| c.offered,
+    ),
+    (
+        "quorumcall_queue_offered_while_open_today",
+        "Number of contacts offered today, excluding arrivals while the queue was closed. The \
+         service level is based on it.",
+        QueueCounters::served,
     ),
     ("quorumcall_queue_answered_today", "Number of contacts answered today.", |c| c.answered),
     (
@@ -114,7 +120,7 @@ pub(super) fn write(page: &mut MetricsWriter<'_>, node: &Node<TokioRuntime>) -> 
     write_contacts(page, &census)?;
     write_queues(page, &census.queues, now)?;
     let board = board.at(now);
-    write_unserved(page, &board)?;
+    write_waits(page, &board)?;
     write_rescue(page, &board)?;
     write_rolling(page, &board, &node.state().samples().window(&board))?;
     write_sites(page, &census)?;
@@ -231,17 +237,28 @@ fn write_queues(page: &mut MetricsWriter<'_>, queues: &[QueueCensus], now: LogTi
     Ok(())
 }
 
-fn write_unserved(page: &mut MetricsWriter<'_>, board: &Board) -> fmt::Result {
+fn write_waits(page: &mut MetricsWriter<'_>, board: &Board) -> fmt::Result {
+    let rows = board.queues_lately();
+    let queues: BTreeMap<_, _> = rows.iter().map(|row| (row.queue.id(), row)).collect();
     page.gauges(
         "quorumcall_queue_unserved",
         "Number of waiting calls, chats and due callbacks that no agent on duty can take now or \
          within a minute.",
         |out| {
-            let queues = board.queues_lately().into_iter();
-            for (queue, count) in
-                queues.map(|row| (row.queue.id(), row.unserved)).collect::<BTreeMap<_, _>>()
-            {
-                out.put([("queue", queue.as_str())], count)?;
+            for (queue, row) in &queues {
+                out.put([("queue", queue.as_str())], row.unserved)?;
+            }
+            Ok(())
+        },
+    )?;
+    page.gauges(
+        "quorumcall_queue_overdue_seconds",
+        "Longest time by which a current wait exceeds the service level threshold of its channel.",
+        |out| {
+            for (queue, row) in &queues {
+                let waits = row.channel_waits.iter();
+                let overdue = waits.map(|it| it.wait.0.saturating_sub(it.threshold.0)).max();
+                out.put([("queue", queue.as_str())], seconds(overdue.unwrap_or(0)))?;
             }
             Ok(())
         },

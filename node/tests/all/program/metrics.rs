@@ -323,6 +323,7 @@ async fn metrics_reflect_cluster_and_node_state() {
             "the contact is still waiting"
         );
         assert!(scrape.value("quorumcall_queue_oldest_wait_seconds", &billing) < 60.0);
+        assert!(scrape.value("quorumcall_queue_overdue_seconds", &billing) < 40.0);
         let active = [("site", site), ("state", "active")];
         assert_eq!(scrape.value("quorumcall_site_state", &active), 1.0);
         let lost = [("site", site), ("state", "lost")];
