@@ -127,6 +127,25 @@ fn bridged_line_is_an_ordinary_conversation() {
 }
 
 #[test]
+fn machine_detection_sends_silence_until_the_bridge() {
+    let mut scenario = Scenario { call: Call::desktop_outbound(context(true), CONTACT) };
+    scenario.call.happened(CONTACT, Happened::ScheduledUntilMs(9));
+    let dialling = CampaignDialling { detects_machines: true, ..dialling() };
+    scenario.call.on_line_decision(Ok((NUMBER.into(), dialling)));
+    scenario.call.on_channel_started(LINE);
+    scenario.take_actions();
+    scenario.call.on_channel_state(LINE, true);
+    assert_eq!(scenario.take_actions()[..2], ["POST silence", "POST snoop"]);
+    scenario.call.on_detection(false);
+    assert_eq!(scenario.take_actions(), ["reportline(none)"]);
+    assign_agent(&mut scenario.call);
+    scenario.call.on_channel_state("qc-7", true);
+    let actions = scenario.take_actions();
+    let position = |name: &str| actions.iter().position(|it| it == name).expect(name);
+    assert!(position("DELETE silence") < position("POST addChannel"), "{actions:?}");
+}
+
+#[test]
 fn line_without_agent_hears_the_whole_message() {
     let causes: [fn(&mut Call); 5] = [
         close,
