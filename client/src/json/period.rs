@@ -31,6 +31,18 @@ impl ReportPeriod {
         Self::elapsed(from_ms, to_ms, freshness.map_or(0, |it| it.now_ms)).in_whole_intervals()
     }
 
+    /// Returns the period of interval statistics that are compared with an earlier period. It
+    /// omits the running interval, so that both periods are equally long.
+    pub fn of_comparison(
+        from_ms: u64,
+        to_ms: Option<u64>,
+        freshness: Option<&api::Freshness>,
+    ) -> Self {
+        let period = Self::of_statistics(from_ms, to_ms, freshness);
+        let running_ms = freshness.map_or(0, |it| it.now_ms - it.now_ms % INTERVAL.0);
+        Self { to_ms: period.to_ms.min(running_ms).max(period.from_ms), ..period }
+    }
+
     /// Widens the period to whole 15-minute intervals, as nodes do for statistics.
     #[must_use]
     pub fn in_whole_intervals(self) -> Self {
@@ -55,5 +67,19 @@ mod tests {
         assert_eq!(minutes(0, None), (0, 75));
         assert_eq!(minutes(0, Some(600)), (0, 75));
         assert_eq!(minutes(120, None), (120, 120));
+    }
+
+    #[test]
+    fn comparison_omits_the_running_interval() {
+        let freshness = api::Freshness { now_ms: 70 * 60_000, ..api::Freshness::default() };
+        let minutes = |from: u64, to: Option<u64>| {
+            let to_ms = to.map(|to| to * 60_000);
+            let period = ReportPeriod::of_comparison(from * 60_000, to_ms, Some(&freshness));
+            (period.from_ms / 60_000, period.to_ms / 60_000)
+        };
+        assert_eq!(minutes(0, Some(31)), (0, 45));
+        assert_eq!(minutes(0, Some(65)), (0, 60));
+        assert_eq!(minutes(0, None), (0, 60));
+        assert_eq!(minutes(65, None), (60, 60));
     }
 }

@@ -111,7 +111,7 @@ const EXPECTED_ROLES: &str = "
     POST   /v1/reviews/{review}/resolve    supervisor
     POST   /v1/reviews/{review}/close      supervisor
     GET    /v1/reports/quality             viewer supervisor operator admin gateway
-    GET    /v1/contacts/{contact}/voicemail viewer supervisor operator admin listener
+    GET    /v1/contacts/{contact}/voicemail listener
     GET    /v1/contacts/{contact}/messages viewer supervisor operator admin gateway
     GET    /v1/contacts/{contact}/original viewer supervisor operator admin gateway
     POST   /v1/contacts/{contact}/release  supervisor
@@ -454,8 +454,11 @@ fn reports_add_up_and_drill_down_to_contacts() {
         }
     }
     assert_eq!(get("agents").status, 200, "the report defaults to today");
-    let compared = get(&format!("queues?from={from}&compare_days=7&repeat_days=7")).json();
-    let row = &compared["rows"][0];
+    let compared = get(&format!("queues?from={from}&compare_days=7")).json();
+    let repeats = get(&format!("queues?from={from}&repeat_days=7")).json();
+    let end = |report: &Value| report["period"]["to_ms"].as_u64().expect("a time");
+    assert!(end(&compared) < end(&repeats), "a comparison omits the running interval: {compared}");
+    let row = &repeats["rows"][0];
     assert_eq!((&row["contacts"]["offered"], &row["earlier"]), (&json!(3), &Value::Null), "{row}");
     assert_eq!(row["repeats"]["repeats"], 0, "no earlier contact was answered: {row}");
 
@@ -554,6 +557,7 @@ fn every_route_admits_only_its_intended_roles() {
                 "POST" if path == "/v1/reviews/1/close" => "{}",
                 "POST" if path.starts_with("/v1/reviews/") => r#"{"item":"a"}"#,
                 "PATCH" => "{}",
+                "POST" if path.ends_with("/replay") => "{}",
                 "POST" if path.ends_with("/annotate") || path.ends_with("/survey") => "{}",
                 "POST" if path.ends_with("/reset") => r#"{"result":"busy"}"#,
                 "POST" if path.contains("campaign") => "{}",

@@ -50,7 +50,7 @@ test('definitions and files name their terms', () => {
   assert.match(definitionOf('abandon-rate', {offered: 9, abandoned: 3, short: 1}), /\(3 − 1\) \/ 9/)
   assert.deepEqual(withConstants([['ID'], ['sales']], reportOf('time=yesterday').parameterColumns()), [
     ['ID', 'Period start (UTC)', 'Period end, exclusive (UTC)', 'FCR window (days)'],
-    ['sales', '2027-01-14 00:00:00', '2027-01-15 00:00:00', 3],
+    ['sales', '2027-01-14 00:00:00', '2027-01-15 00:00:00', 7],
   ])
 })
 

@@ -84,6 +84,17 @@ test('rare dispositions are merged into Other', () => {
   assert.deepEqual(ranked, ['a 4', 'Other 4'])
 })
 
+test('a running period is compared on request, up to its last whole interval', () => {
+  const compared = query => {
+    const {compareDays, period} = new Report(new URLSearchParams(query), directory, Date.parse('2027-01-15T12:07:00Z'))
+    return [compareDays, period.to]
+  }
+  assert.deepEqual(compared('time=yesterday'), [7, '2027-01-15'])
+  assert.deepEqual(compared('time=today'), [0, '2027-01-16'])
+  assert.deepEqual(compared('time=today&compare_days=auto'), [7, '2027-01-15T12:00:00.000Z'])
+  assert.equal(compared('time=today&compare_days=auto&subject=surveys')[1], '2027-01-16')
+})
+
 test('an export has numbers, and each comparison in its own column', () => {
   const report = reportOf('')
   const lines = linesOf(report, [row(0, 0, {earlier: apiRow(20, 20)}), row(0, 0, {earlier: apiRow(1, 1)})])

@@ -25,6 +25,9 @@ const GATEWAY_DETECTION_MS: u64 = 40_000;
 /// The time that a connector needs, once it is back, to report the calls of its outage.
 const CATCH_UP_MS: u64 = 10_000;
 
+/// How long a disconnected connector's calls are awaited. It is then presumed to be switched off.
+const CALLS_AWAITED_MS: u64 = 24 * 3_600_000;
+
 /// The site and principal of a connector or gateway.
 type IngressKey<'a> = (&'a str, &'a str);
 
@@ -69,6 +72,11 @@ fn is_gateway_down(gateway: &GatewayHealth) -> bool {
         && services.all(|it| it.state == ServiceState::Unknown && it.kind != ServiceKind::Pbx)
 }
 
+/// Returns whether a gateway may be receiving calls: it has a PBX, and reports no failure of it.
+fn may_receive_calls(gateway: &GatewayHealth) -> bool {
+    gateway.services.iter().any(|it| it.kind == ServiceKind::Pbx && !it.state.is_failing())
+}
+
 impl Centre {
     /// Returns the commands that bring the incidents in line with the connectors and gateways at
     /// `now`. `pbx_since` returns since when a connector has been connected to its PBX, if it has
@@ -99,15 +107,23 @@ impl Centre {
     }
 
     /// Returns the start of the earliest connector outage whose calls may still be unreported at
-    /// `now`. Excludes lost sites, whose completeness depends on their islands.
+    /// `now`. Excludes retired gateways, gateways that cannot reach their PBX or have none, and lost
+    /// sites, whose completeness depends on their islands.
     pub fn connector_outage_since(&self, now: LogTime) -> Option<LogTime> {
         let incidents = &self.features.incidents;
         let outages = incidents.ingress_outages().chain(&incidents.detached).filter(|outage| {
             let site = SiteId::new(&outage.site).ok().and_then(|id| self.site(&id));
-            !outage.gateway_only
-                && !outage.withdrawn
-                && outage.until_ms.is_none_or(|until| now.0 < until.saturating_add(CATCH_UP_MS))
+            let awaited_until = match outage.until_ms {
+                Some(until_ms) => until_ms.saturating_add(CATCH_UP_MS),
+                None => outage.from_ms.saturating_add(CALLS_AWAITED_MS),
+            };
+            !outage.withdrawn
+                && now.0 < awaited_until
                 && site.is_some_and(|site| site.state != SiteState::Lost)
+                && self.gateways().any(|it| {
+                    (it.site.as_str(), it.principal.as_str()) == key_of(outage)
+                        && may_receive_calls(it)
+                })
         });
         outages.map(|outage| LogTime(outage.from_ms)).min()
     }

@@ -452,7 +452,15 @@ async fn reports_match_on_all_nodes_from_memory_or_disk() {
     let counted = |rows: &[api::ReportRow]| rows.iter().map(abandoned).sum::<u32>();
     assert_eq!(counted(&report(1, weeks).await.rows), CALLS);
     let compared = api::GetReportRequest { earlier_days: Some(7), ..queues };
-    assert_eq!(report(2, compared).await.rows, first.rows, "nothing happened a week before");
+    let compared = report(2, compared).await;
+    let now_ms = compared.freshness.unwrap().now_ms;
+    let whole_intervals =
+        api::GetReportRequest { to_ms: Some(now_ms - now_ms % 900_000), ..queues };
+    assert_eq!(
+        compared.rows,
+        report(2, whole_intervals).await.rows,
+        "without the running interval"
+    );
     // The ingress sent no caller numbers, and no call was answered.
     let repeats = api::GetReportRequest { repeat_days: Some(7), ..queues };
     assert_eq!(report(3, repeats).await.rows, first.rows);

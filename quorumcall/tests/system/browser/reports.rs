@@ -1,16 +1,10 @@
-//! Reports: comparison, drill-down, time zones and agent states.
+//! Reports: periods, drill-down, time zones and agent states.
 
 use serde_json::json;
 
 use super::axe::assert_accessible;
 use super::fixture::WebFixture;
 use super::page::Page;
-
-/// Script that checks that each compared figure is below, and aligned with, its current figure.
-const COMPARISONS_ARE_ALIGNED: &str = "[...document.querySelectorAll('.figure')].every(figure => {
-    const [current, earlier] = [...figure.children].map(part => part.getBoundingClientRect())
-    return Math.abs(current.right - earlier.right) < 1 && earlier.top > current.top
-})";
 
 /// Waits until the first row of the page's table contains `text`.
 pub fn wait_for_first_row(page: &Page<'_>, text: &str) {
@@ -30,7 +24,7 @@ fn choose_period(page: &Page<'_>, role: &str, label: &str) {
 }
 
 #[test]
-fn supervisor_compares_with_previous_week_and_lists_abandoned_contacts() {
+fn supervisor_reads_todays_report_and_lists_abandoned_contacts() {
     let centre = WebFixture::shared();
     centre.enqueue_email("lost-parcel", "parcels", &json!({ "from": "+380441112233" }));
     centre.withdraw("lost-parcel");
@@ -53,11 +47,9 @@ fn supervisor_compares_with_previous_week_and_lists_abandoned_contacts() {
     choose_period(&page, "menuitemradio", "Today");
     page.select_option("Queue", "Parcels");
     page.wait_for_actions();
-    page.wait_for_all(&["Second line:", "vs 0", "Repeats", "Busiest interval:", "Peak:"]);
-    page.wait_for_script(COMPARISONS_ARE_ALIGNED);
+    page.wait_for_all(&["Repeats", "Busiest interval:", "Peak:"]);
+    assert!(!page.shows("Second line:"), "a running period is compared only on request");
     assert_accessible(&page);
-    page.click("checkbox", "Compare periods");
-    assert!(!page.shows("Second line:"));
 
     // Each report has its own sort order.
     page.click("button", "AHT");

@@ -67,7 +67,7 @@ export class Search {
       (/** @type {ListedContact} */ {agent}) => !team || directory.isInTeam(agent, team),
     )
     this.contacts = [...this.contacts, ...contacts.map(contact => amend(contact, contact.amendments))]
-    this.stranded = page.stranded ?? this.stranded
+    if (!query.after) this.stranded = page.stranded ?? []
     this.next = page.next
     this.isIncomplete ||= page.incomplete
     this.deletedBefore = page.deleted_before

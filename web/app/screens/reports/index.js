@@ -23,14 +23,10 @@ import {surveysView} from './surveys.js'
 
 const REPEAT_WINDOWS = [1, 3, 7, 14, 30]
 
-/** Returns the agent whose individual states the report lists, if any. @param {Report} report */
-const listedAgent = ({subject, filters}) => (subject === 'states' ? filters.agent : undefined)
-
 /** Loads a report. Returns null if the period has no data. @param {Report} report */
 async function loadView(report) {
   if (!report.isInScope) return {content: outOfScopeState(), csv: () => []}
-  const agent = listedAgent(report)
-  if (agent) return agentStatesView(report, agent)
+  if (report.listedAgent) return agentStatesView(report, report.listedAgent)
   if (report.subject === 'ivr') return ivrView(report)
   if (report.subject === 'surveys') return surveysView(report)
   return report.subject === 'dispositions' ? dispositionsView(report) : statisticsView(report)
@@ -38,10 +34,9 @@ async function loadView(report) {
 
 /** @param {Report} report @param {AbortSignal} signal */
 function filterBar(report, signal) {
-  const {subject, period, directory, filters, kind} = report
+  const {subject, period, directory, filters, kind, hasStatistics} = report
   const options = (/** @type {string[]} */ values, /** @type {string} */ prefix) =>
     values.map(value => ({value, label: t(`reports-${prefix}-${value}`)}))
-  const hasStatistics = !['dispositions', 'surveys', 'ivr'].includes(subject) && !listedAgent(report)
   const hasIntervals = hasStatistics && (kind !== 'agent' || report.rows !== 'total')
   const lists = SUBJECTS[subject].filters.map(name => {
     const isInScope = directory.scopeTest(name)
@@ -57,7 +52,7 @@ function filterBar(report, signal) {
     {value: 'both', label: t('reports-rows-both')},
   ]
   const windows = REPEAT_WINDOWS.map(count => ({value: String(count), label: t('reports-days', {count})}))
-  const onchange = () => setQuery({compare_days: report.compareDays ? 0 : null})
+  const onchange = () => setQuery({compare_days: report.compareDays ? 0 : 'auto'})
   const comparison = h('input', {type: 'checkbox', class: 'switch', checked: report.compareDays > 0, onchange})
   return [
     periodMenu(period, signal),
@@ -76,7 +71,7 @@ function filterBar(report, signal) {
       }),
     hasStatistics && filter('rows', report.rows, rows, {required: true}),
     subject === 'queues' && filter('repeat_days', String(report.repeatDays), windows, {required: true}),
-    listedAgent(report) && filter('counted_as', report.stateFigure, options(STATE_FIGURES, 'state')),
+    report.listedAgent && filter('counted_as', report.stateFigure, options(STATE_FIGURES, 'state')),
     hasStatistics && h('label', {class: 'row push', key: 'compare'}, comparison, t('reports-compare')),
   ]
 }

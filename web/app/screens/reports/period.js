@@ -79,6 +79,17 @@ export function formatRange({from, to}) {
 export const comparisonOffset = range => Math.min(COMPARE_DAYS_MAX, 7 * Math.ceil(dayCount(range) / 7))
 
 /**
+ * Returns the part of a period that can be compared: without the running quarter of an hour, as in the API.
+ * @param {Period} period
+ * @param {number} now
+ * @returns {Period}
+ */
+export function comparablePart(period, now) {
+  const end = Math.max(now - (now % INTERVAL_MS['15m']), instantAt(period.from))
+  return instantAt(period.to) > end ? {...period, to: new Date(end).toISOString()} : period
+}
+
+/**
  * Returns the same local times `days` earlier. Of a range that has not ended, only the elapsed part is shifted.
  * @param {Range} range
  * @param {number} days

@@ -5,7 +5,7 @@ import {canRead} from '../../core/store.js'
 import {periodColumns} from './export.js'
 import {urlOf} from './filters.js'
 import {parseRow} from './metrics.js'
-import {comparisonOffset, defaultInterval, intervalsFor, periodOf} from './period.js'
+import {comparablePart, comparisonOffset, defaultInterval, instantAt, intervalsFor, periodOf} from './period.js'
 
 /**
  * @typedef {import('./period.js').Range} Range
@@ -58,8 +58,6 @@ export class Report {
     // Links of earlier releases select a row per interval and id with `by` alone.
     this.rows =
       ['total', 'interval', 'both'].find(name => name === query.get('rows')) ?? (query.has('by') ? 'both' : 'total')
-    /** The offset of the comparison period in days, or 0 for none. */
-    this.compareDays = parseDays(query.get('compare_days'), 400) ?? comparisonOffset(this.period)
     this.repeatDays = parseDays(query.get('repeat_days'), 31) || REPEAT_DAYS
     this.stateFigure = STATE_FIGURES.find(name => name === query.get('counted_as'))
     const {kind, filters} = SUBJECTS[this.subject]
@@ -70,6 +68,14 @@ export class Report {
       (GROUPED.includes(this.subject) && !canRead('queue'))
     this.kind = this.filters.team || this.filters.agent || isByAgent ? 'agent' : kind
     if (this.kind === 'agent') delete this.filters.queue
+    /** The agent whose states are listed instead of statistics, if any. */
+    this.listedAgent = this.subject === 'states' ? this.filters.agent : undefined
+    this.hasStatistics = !['dispositions', 'surveys', 'ivr'].includes(this.subject) && !this.listedAgent
+    // A comparison omits the latest minutes, so a running period has one only on request.
+    const isCompared = query.has('compare_days') || instantAt(this.period.to) <= now
+    /** The offset of the comparison period in days, or 0 for none. */
+    this.compareDays = isCompared ? (parseDays(query.get('compare_days'), 400) ?? comparisonOffset(this.period)) : 0
+    if (this.compareDays && this.hasStatistics) this.period = comparablePart(this.period, now)
   }
 
   /** Whether the user's scope includes the selected figures. If not, the API returns no rows. */

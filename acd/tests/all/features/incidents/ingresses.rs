@@ -2,6 +2,7 @@
 
 use acd::command::{SiteCommand, Submission};
 use acd::features::incidents::limits::INGRESS_OUTAGES_MAX;
+use acd::features::service_health::{ServiceHealthCommand, ServiceKind, ServiceState};
 use acd::roles::Role;
 
 use super::*;
@@ -21,9 +22,40 @@ fn interrupt_connector(s: &mut Scene, time: Millis) {
     s.attach("pbx", "lviv");
 }
 
+/// Records the only service of the connector's gateway.
+fn report_service(s: &mut Scene, kind: ServiceKind, state: ServiceState) {
+    let health = service_health::record("lviv", |gateway| {
+        gateway.principal = principal("pbx");
+        (gateway.services[0].kind, gateway.services[0].state) = (kind, state);
+    });
+    s.apply_ok("node-1", health);
+}
+
+#[test]
+fn no_calls_are_awaited_from_a_connector_that_receives_none() {
+    let causes: [fn(&mut Scene); 4] = [
+        |s| report_service(s, ServiceKind::Pbx, ServiceState::Unreachable),
+        |s| report_service(s, ServiceKind::InboxReceive, ServiceState::Healthy),
+        |s| {
+            s.apply_ok("olena", ServiceHealthCommand::Retire { gateway: principal("pbx") });
+        },
+        |s| lead_after(s, Millis::days(1)),
+    ];
+    for cause in causes {
+        let mut s = scene(level::INGRESS_OUTAGES);
+        report_service(&mut s, ServiceKind::Pbx, ServiceState::Unknown);
+        s.detach("pbx", "lviv");
+        lead_after(&mut s, seconds(40));
+        assert!(s.centre.connector_outage_since(LogTime(s.now)).is_some());
+        cause(&mut s);
+        assert_eq!(s.centre.connector_outage_since(LogTime(s.now)), None);
+    }
+}
+
 #[test]
 fn calls_are_unreported_until_the_connector_has_caught_up() {
     let mut s = scene(level::INGRESS_OUTAGES);
+    report_service(&mut s, ServiceKind::Pbx, ServiceState::Healthy);
     let since = |s: &Scene| s.centre.connector_outage_since(LogTime(s.now));
     assert_eq!(since(&s), None);
     let failed = Some(LogTime(s.now));

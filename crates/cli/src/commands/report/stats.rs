@@ -125,7 +125,10 @@ pub(super) fn run(
         }
         Ok(rows)
     })?;
-    let period = ReportPeriod::of_statistics(from_ms, to_ms, answer.freshness.as_ref());
+    let period = match args.compare {
+        Some(_) => ReportPeriod::of_comparison(from_ms, to_ms, answer.freshness.as_ref()),
+        None => ReportPeriod::of_statistics(from_ms, to_ms, answer.freshness.as_ref()),
+    };
     let report = StatsReport {
         period,
         scoped: answer.scoped,

@@ -85,7 +85,7 @@ const CHANNEL: Parameter = Parameter {
 const COMPARE_DAYS: Parameter = Parameter {
     name: "compare_days",
     description: "Offset in days of a comparison period, returned as `earlier` in each row: 7 for \
-                  the previous week.",
+                  the previous week. The report then omits the running quarter of an hour.",
     schema: || json!({ "type": "integer", "minimum": 1, "maximum": COMPARE_DAYS_MAX }),
 };
 /// Repeat contacts are counted for queues only.
@@ -161,7 +161,6 @@ struct Report {
 struct ClosedContacts {
     contacts: Vec<ClosedContact>,
     /// With `call_back`, on the first page: live contacts whose ingress or site is unreachable.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
     stranded: Vec<StrandedContact>,
     period: ReportPeriod,
     /// Use `next_cursor` instead.
@@ -360,7 +359,10 @@ async fn get_report(
     let next_cursor = page.and_then(|page| {
         page.cut(&mut answer.rows, answer.next_from_ms, |row| (row.from_ms, row.id.as_str()))
     });
-    let period = ReportPeriod::of_statistics(from_ms, to_ms, answer.freshness.as_ref());
+    let period = match request.earlier_days {
+        Some(_) => ReportPeriod::of_comparison(from_ms, to_ms, answer.freshness.as_ref()),
+        None => ReportPeriod::of_statistics(from_ms, to_ms, answer.freshness.as_ref()),
+    };
     let report = json_text(&Report {
         period,
         repeat_days: request.repeat_days,

@@ -75,8 +75,9 @@ impl<RT: AsyncRuntime> ExportsService<RT> {
         let ServiceContext { node, reads, .. } = &self.context;
         let mut cache = self.cache.clone().lock_owned().await;
         // Checked before the records are read, so that a merge in between cannot hide a gap.
-        let incomplete_since =
-            reads.incomplete_since().into_iter().chain(reads.hang_ups_awaited_since()).min();
+        let gaps =
+            [reads.incomplete_since(), reads.hang_ups_awaited_since(), reads.calls_awaited_since()];
+        let incomplete_since = gaps.into_iter().flatten().min();
         let (records, recent) = (node.records().clone(), node.state().recent_records());
         let scan = RT::spawn_blocking(move || {
             let (erased_up_to, missing_until) =

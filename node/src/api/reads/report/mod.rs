@@ -111,14 +111,17 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
         let turn = turn.map_err(|_| busy())?.map_err(|_| busy())?;
         // Reports cover whole quarters of an hour, and repeat contacts depend on later contacts.
         let latest = self.node.now().plus(DAY);
-        let end = query.to.filter(|to| query.repeat_window.is_none() && *to <= latest);
-        let end = end.map_or(LogTime(u64::MAX), |to| expand_to_quarters(&(to..to)).end);
-        let is_partial = self.is_incomplete_before(end) || self.awaits_calls_before(end);
+        let end = query.to.filter(|to| *to <= latest).map_or(LogTime(u64::MAX), |to| {
+            expand_to_quarters(&(to..to)).end.plus(query.repeat_window.unwrap_or_default())
+        });
+        let is_partial = self.awaits_calls_before(end)
+            || self.is_incomplete_before(query.repeat_window.map_or(end, |_| LogTime(u64::MAX)));
         let taken =
             self.read_state(Viewer::Caller(caller), request.linearizable, |centre, scope| {
                 Ok((StateFork::of(centre), scope.clone()))
             });
         let (freshness, (fork, scope)) = taken.await?;
+        let query = query.comparable_at(LogTime(freshness.now_ms));
         let (records, state) = (self.records.clone(), self.node.state().clone());
         let visible_scope = VisibleScope::new(&scope, &state);
         let subject = query.subject;

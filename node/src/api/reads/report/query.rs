@@ -7,7 +7,7 @@ use std::ops::Range;
 use acd::channel::Channel;
 use acd::codec::{channel_from_stored, outgoing_counters_to_stored, queue_counters_to_stored};
 use acd::limits::{INTERVAL, REPORT_ROWS_MAX};
-use acd::metrics::{OutgoingCounters, QueueCounters};
+use acd::metrics::{OutgoingCounters, QueueCounters, interval_start};
 use acd::report::{RepeatCounters, ReportSpec, Row, Subject};
 use acd::time::{LogTime, Millis};
 use i18n::error_text;
@@ -122,6 +122,13 @@ impl ReportQuery {
             has_surveys: request.surveys,
             page: (size > 0).then_some(page),
         })
+    }
+
+    /// Ends a report with a comparison at the last whole interval before `now`. Statistics are no
+    /// finer, so the earlier period has no counterpart of the running interval's elapsed part.
+    pub fn comparable_at(self, now: LogTime) -> Self {
+        let latest = self.earlier_days.map(|_| interval_start(now));
+        Self { to: self.to.into_iter().chain(latest).min(), ..self }
     }
 
     /// Returns a time before the start of the report and of its comparison period.

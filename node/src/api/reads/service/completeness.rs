@@ -44,13 +44,13 @@ enum IslandRisk {
 }
 
 impl IslandRisk {
-    fn of(site: &Site, now: LogTime) -> Self {
+    fn of(site: &Site, centre: &Centre) -> Self {
         match site.state {
             // An island can outlast `island_until`.
             SiteState::Lost if site.island_until.is_some() => Self::Lost,
             SiteState::Lost => Self::WrittenOff,
-            _ if site.may_be_island(now) => Self::Returned,
-            _ if site.options.island.is_some() && site.drain.is_none() => Self::Enabled,
+            _ if site.may_be_island(centre.now()) => Self::Returned,
+            _ if centre.island_delay(site).is_some() && site.drain.is_none() => Self::Enabled,
             _ => Self::Disabled,
         }
     }
@@ -99,9 +99,13 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
 
     /// Returns whether a disconnected connector may still report calls from before `end`.
     pub(crate) fn awaits_calls_before(&self, end: LogTime) -> bool {
+        self.calls_awaited_since().is_some_and(|since| since < end)
+    }
+
+    /// Returns the earliest time for which a disconnected connector may still report a call.
+    pub(crate) fn calls_awaited_since(&self) -> Option<LogTime> {
         let now = self.node.now();
-        let since = self.node.state().view().centre().connector_outage_since(now);
-        since.is_some_and(|since| since < end)
+        self.node.state().view().centre().connector_outage_since(now)
     }
 
     /// Returns the earliest time for which a disconnected ingress may still report a hang-up.
@@ -138,7 +142,7 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
                     && centre.node(*member).is_some_and(|info| info.role != NodeRole::Witness)
             });
             let nodes: Vec<_> = members.map(|(member, _)| merge_of(member.0)).collect();
-            unmerged_since(IslandRisk::of(site, centre.now()), &nodes)
+            unmerged_since(IslandRisk::of(site, centre), &nodes)
         });
         // Without a quorum, this node misses whatever the other nodes commit.
         let frozen = (!node.is_quorum_recent(info.age)).then(|| node.current_as_of(info, centre));

@@ -10,6 +10,12 @@ use crate::browser::messaging::chat::widget::{Widget, reply};
 use crate::browser::page::Page;
 pub use crate::browser::page::screenshots_enabled;
 
+/// Script that checks that each compared figure is below, and aligned with, its current figure.
+const COMPARISONS_ARE_ALIGNED: &str = "[...document.querySelectorAll('.figure')].every(figure => {
+    const [current, earlier] = [...figure.children].map(part => part.getBoundingClientRect())
+    return Math.abs(current.right - earlier.right) < 1 && earlier.top > current.top
+})";
+
 /// Answers a call in the demo's web app and checks the wallboard. `address` is the URL that the
 /// demo prints, without `http://`. Browser files are stored in `dir`.
 pub fn take_a_call(dir: &Path, address: &str) {
@@ -36,6 +42,11 @@ pub fn browse_history(dir: &Path, address: &str, sample_page: &str) {
     };
     let reports = open("reports", &["is generated.", "Busiest interval:", "Peak:", "Complaint"]);
     assert_accessible(&reports);
+    reports.wait_for_all(&["Second line:"]);
+    reports.wait_for_script(COMPARISONS_ARE_ALIGNED);
+    reports.click("checkbox", "Compare periods");
+    reports.wait_for_script("!document.body.textContent.includes('Second line:')");
+    wait_with_retries(&reports, &["Complaint"]);
     reports.click("link", "Complaint");
     wait_with_retries(&reports, &["refund"]);
     reports.wait_for_script("document.querySelector('.contacts__customer button').click() ?? true");
