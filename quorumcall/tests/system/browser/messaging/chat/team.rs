@@ -35,7 +35,9 @@ fn missed_chat_is_answered_linked_and_taken_over() {
     widget.activate("End chat");
     widget.wait_for_text("ended");
 
-    let olha = centre.start_agent("olha", &chat.gateway);
+    let olha = centre.onboard("olha", &chat.gateway);
+    olha.find("heading", "Not ready");
+    olha.press("Alt+R");
     olha.click("button", "Answer");
     olha.wait_for_all(&["The customer has left, and gave no address"]);
     olha.click("button", "End chat");
