@@ -159,6 +159,8 @@ fn moved_queue_falls_back_and_undo_restores_every_file() {
         for name in ["log", "gateway.identity.nodes"] {
             fs::remove_file(gateway.join(name)).expect("a file that the connector wrote");
         }
+        let state_dir = gateway.join("gateway.uploads");
+        fs::remove_dir_all(state_dir).expect("the connector journalled the caller of the outage");
         assert_eq!(files(), before);
     });
 }
