@@ -569,6 +569,8 @@ export type ClosedContact = {
   amendments: ({
     /** The customer's rating, from 0 to 100. */
     csat?: number
+    /** Whether a supervisor dismissed the contact from the list of unserved customers. */
+    dismissed: boolean
     /** Disposition code assigned by an agent after a transfer or after wrap-up ended. */
     disposition?: string
     /** Notes added later by an agent. */
@@ -847,6 +849,8 @@ export type Contact = {
   amendments?: ({
     /** The customer's rating, from 0 to 100. */
     csat?: number
+    /** Whether a supervisor dismissed the contact from the list of unserved customers. */
+    dismissed: boolean
     /** Disposition code assigned by an agent after a transfer or after wrap-up ended. */
     disposition?: string
     /** Notes added later by an agent. */
@@ -1407,6 +1411,8 @@ export type ConversationAction = {
 } | {
   action: "block"
   contact: string
+  /** Blocks an e-mail's `From` address for all authors, such as all users of a web form. */
+  whole_sender?: boolean
 } | {
   action: "unblock"
   contact: string
@@ -1418,6 +1424,10 @@ export type ConversationAction = {
   action: "name"
   contact: string
   name: string
+} | {
+  action: "change-customer"
+  contact: string
+  email: string
 } | {
   action: "link"
   contact: string
@@ -1579,8 +1589,19 @@ export type CustomerExport = {
   })[]
   /** Closed contacts and consultations, oldest first. */
   contacts: ExportedContact[]
+  /** The voicemails, screenshots and sent files of these contacts. */
+  files: ({
+    /** ID of the contact. */
+    contact: string
+    /** The content, in Base64. */
+    content: string
+    /** The `seq` of the file's message. Null for a voicemail. */
+    message: number | null
+    /** File name. */
+    name: string
+  })[]
   /** The reasons why data may be missing. */
-  gaps: ("records" | "scope" | "transcripts" | "campaign-rows" | "review-comments" | "country-code")[]
+  gaps: ("records" | "scope" | "transcripts" | "campaign-rows" | "review-comments" | "country-code" | "files")[]
   /** Whether `gaps` has any entry. */
   incomplete: boolean
   /** The customer's other IDs, whose data is included. */
@@ -1668,6 +1689,17 @@ export type CustomerExport = {
   unverified: {
     /** Closed contacts and consultations, oldest first. */
     contacts: ExportedContact[]
+    /** The voicemails, screenshots and sent files of these contacts. */
+    files: ({
+      /** ID of the contact. */
+      contact: string
+      /** The content, in Base64. */
+      content: string
+      /** The `seq` of the file's message. Null for a voicemail. */
+      message: number | null
+      /** File name. */
+      name: string
+    })[]
     /** Live contacts. */
     live: ExportedLiveContact[]
     /** The messages of all these contacts. */
@@ -1816,6 +1848,8 @@ export type DashboardQueue = {
   /** Service level over the last 15 minutes, as in the console; null if it has not been evaluated yet. */
   judged_by: LevelNow | null
   longest_wait_ms: number | null
+  /** The wait that is longest relative to its channel's service-level threshold; absent if no contact is waiting. */
+  most_urgent?: UrgentWait | null
   /** Display name. */
   name: string
   /** Number of contacts that are ringing at an agent or being connected. */
@@ -1829,7 +1863,7 @@ export type DashboardQueue = {
   service_level: number | null
   /** Number of contacts whose ingress is disconnected. They keep their queue positions. */
   stranded: number
-  /** Service-level target: the share of contacts to answer within a threshold. */
+  /** Service-level target: the share of contacts to answer within a threshold. The threshold is that of the queue's first channel among voice, callback, chat, message and e-mail. */
   target: {
     /** Percentage of contacts to answer within the threshold. */
     percent: number
@@ -2017,6 +2051,7 @@ export type EncodingAccount = {
 
 /** The customers erased so far. */
 export type ErasureList = {
+  /** Number of erased IDs. Each form of a phone number counts separately. */
   count: number
   /** The contents of the file for `quorumcall node restore --erased`. */
   file: string
@@ -2065,6 +2100,8 @@ export type ExportedContact = {
   amendments: ({
     /** The customer's rating, from 0 to 100. */
     csat: number | null
+    /** Whether a supervisor dismissed the contact from the list of unserved customers. */
+    dismissed?: boolean
     /** Disposition code assigned by an agent after a transfer or after wrap-up ended. */
     disposition: string | null
     /** Notes added later by an agent. */
@@ -2261,7 +2298,7 @@ export type ExternalService = {
   cause: string | null
   /** The gateway's principal. */
   gateway: string
-  /** `pbx`, `pbx-feature`, `trunk`, `inbox-receive`, `inbox-send`, `sent-folder`, `crm`, `webhook`, `transcription` or `recording-files`. */
+  /** `pbx`, `pbx-feature`, `trunk`, `inbox-receive`, `inbox-send`, `inbox-routing`, `sent-folder`, `crm`, `webhook`, `transcription` or `recording-files`. */
   kind: string
   /** The latest error, even if the service has recovered. Plain text. */
   last_error: string | null
@@ -2664,6 +2701,8 @@ export type ListReport = {
 export type ListedConversation = {
   /** Whether a pending conversation waits for the customer. */
   awaits_customer: boolean
+  /** For a block, the address from which `customer` wrote. If it is another address, such as a web form's, only mail through it is blocked. If null, the block also covers the mail that `customer` sends for other authors. */
+  blocked_through: string | null
   /** Null for a blocked sender. */
   channel: "voice" | "chat" | "email" | "message" | "callback" | "outgoing" | null
   /** The thread's latest contact. */
@@ -2682,6 +2721,39 @@ export type ListedConversation = {
   state: string
   /** The latest subject, or the start of the customer's last message. */
   subject: string | null
+}
+
+/** A mailbox's offer to import unread mail. */
+export type MailImport = {
+  /** Whether the import has been accepted. */
+  accepted: boolean
+  inbox: string
+  /** The number of mails that have not been imported. */
+  unread: number
+}
+
+/** The answer to a mailbox's offer. */
+export type MailImportDecision = {
+  /** Whether to import the mail. Otherwise it is never offered again. */
+  accept: boolean
+  /** Reason for the audit log. */
+  reason?: string | null
+}
+
+/** An e-mail's position in its thread. */
+export type MailPosition = {
+  /** Whether the mail was received, and the customer wrote or got it. A forward includes such mails by default. */
+  customer_mail: boolean
+  /** Whether the mail is from or to the customer, outside side conversations. A reply answers the last such mail by default. */
+  default_parent: boolean
+  /** The further recipients of a reply to all, without the mailbox and its aliases. */
+  reply_all_cc: string[]
+  /** The recipient of a reply to the mail. */
+  reply_to: string
+  /** Whether the mail is a forward, or descends from one. */
+  side: boolean
+  /** Whether the mail was received from an address that had not taken part in the thread. */
+  unverified: boolean
 }
 
 /** A mean of percentages, with its margin of error. */
@@ -2709,6 +2781,8 @@ export type Message = {
   /** The idempotency key of an agent's message. */
   client_id: string | null
   contact: string
+  /** Whether this is the notice that an agent has made the address in `text` the customer. */
+  customer_change: boolean
   /** Null for incoming messages and in web chats. */
   delivery: "pending" | "sent" | "failed" | null
   /** Why the delivery failed. */
@@ -2721,9 +2795,11 @@ export type Message = {
   has_html: boolean
   /** Whether the original and its attachments can be requested from their source. */
   has_original: boolean
+  /** Present for an e-mail that can be answered. Always null in search results. */
+  mail: MailPosition | null
   /** Whether this is an internal note by `sender_name`. The customer never receives it. */
   note: boolean
-  /** The address of the mailbox that received the e-mail. */
+  /** The address or alias at which the mailbox received the e-mail. */
   own_address: string | null
   /** Whether this is the notice that the conversation may have been answered before a restore. */
   possibly_answered: boolean
@@ -3231,6 +3307,8 @@ export type Queue = {
   /** Pass this to `/v1/events` as `since` to receive all later changes. Null if the data comes from a site in island mode. */
   last_event_id?: string | null
   longest_wait_ms: number | null
+  /** The wait that is longest relative to its channel's service-level threshold; absent if no contact is waiting. */
+  most_urgent?: UrgentWait | null
   /** Display name. */
   name: string
   /** Number of contacts that are ringing at an agent or being connected. */
@@ -3244,7 +3322,7 @@ export type Queue = {
   service_level: number | null
   /** Number of contacts whose ingress is disconnected. They keep their queue positions. */
   stranded: number
-  /** Service-level target: the share of contacts to answer within a threshold. */
+  /** Service-level target: the share of contacts to answer within a threshold. The threshold is that of the queue's first channel among voice, callback, chat, message and e-mail. */
   target: {
     /** Percentage of contacts to answer within the threshold. */
     percent: number
@@ -4073,6 +4151,14 @@ export type UploadedList = {
   unusable: number
 }
 
+/** A contact's wait, and the service-level threshold that applies to the contact. */
+export type UrgentWait = {
+  /** Service-level threshold of the contact's channel, in ms. */
+  threshold_ms: number
+  /** Time in the queue, in ms. */
+  wait_ms: number
+}
+
 /** A consequence of a failure, with its remedy. */
 export type Weakness = {
   /** `quorum`, `isolated-site`, `queue`, `skill`, `inbound-calls`, `outbound-calls`, `inbox`, `web-app`, `integration`, `records`, `assets`, `ca-key`, `recordings`, `below-target` or `below-target-at-peak`. Null if unknown. */
@@ -4118,6 +4204,8 @@ export type Webhook = {
   } | null
   /** Limits contact events to contacts that are or were in one of these queues. Empty means all. */
   queues: string[]
+  /** Time of the first event that the receiver kept rejecting; null if there is none to replay. */
+  rejected_since: string | null
   /** Revision number, incremented on every change. */
   revision: number
   /** Gateway that delivers the events; null if there is none. */
@@ -4161,6 +4249,12 @@ export type WebhookRemoval = {
   reason: string
   /** The webhook's current revision. */
   revision: number
+}
+
+/** A request to replay a webhook's rejected events. */
+export type WebhookReplay = {
+  /** Reason for the audit log. */
+  reason?: string | null
 }
 
 /** Webhooks only: sent when a webhook is saved or tested. */

@@ -11,10 +11,11 @@ use serde::{Deserialize, Serialize};
 use super::ADMIN_ROLES;
 use crate::cluster::request_context::RequestContext;
 use crate::protocol::problem::Problem;
+use crate::protocol::query::Query;
 use crate::protocol::responses::{Body, ok};
-use crate::routing::docs::LIVE_STATUSES;
+use crate::routing::docs::{LIVE_STATUSES, OPTIONAL_PAGING};
 use crate::routing::{Access, Change, ResourceId, Route};
-use crate::views::{AsOf, as_of};
+use crate::views::{self, Page};
 
 /// The mailboxes with unread mail from before they were added.
 #[derive(Serialize, JsonSchema)]
@@ -51,7 +52,8 @@ pub(super) fn routes() -> Vec<Route> {
                 "List the mailboxes that offer unread mail for import",
                 "Requires the operator or admin role and a user session.",
             )
-            .with_response::<AsOf<MailImports>>(LIVE_STATUSES),
+            .with_parameters(OPTIONAL_PAGING)
+            .with_response::<Page<MailImports>>(LIVE_STATUSES),
         Route::action("/v1/admin/mail-imports/{inbox}", decide)
             .calls("Inboxes/Submit")
             .with_docs("decideMailImport", "Import or skip a mailbox's unread mail", ADMIN_ROLES)
@@ -59,7 +61,7 @@ pub(super) fn routes() -> Vec<Route> {
     ]
 }
 
-async fn list(context: RequestContext) -> Result<Response<Body>, Problem> {
+async fn list(context: RequestContext, query: Query) -> Result<Response<Body>, Problem> {
     let api::ListInboxesResponse { freshness, inboxes } =
         context.query(api::ListInboxesRequest::default()).await?;
     let offers =
@@ -69,7 +71,8 @@ async fn list(context: RequestContext) -> Result<Response<Body>, Problem> {
         accepted: it.import_accepted.is_some(),
         inbox: it.id,
     });
-    Ok(ok(&as_of(MailImports { imports: imports.collect() }, freshness.as_ref())))
+    let (imports, next) = query.paginate(imports.collect::<Vec<_>>(), |it| &it.inbox)?;
+    Ok(ok(&views::page(MailImports { imports }, next, freshness.as_ref())))
 }
 
 async fn decide(

@@ -37,8 +37,8 @@ enum ConversationAction {
     Whisper { contact: String, text: String },
     /// Names the customer of the calling agent's contact.
     Name { contact: String, name: String },
-    /// Makes an address the customer of the calling agent's e-mail.
-    ChangeCustomer { contact: String, address: String },
+    /// Makes an e-mail address the customer of the calling agent's e-mail.
+    ChangeCustomer { contact: String, email: String },
     /// Links the customer of the calling agent's contact to another number, address or id.
     Link { contact: String, customer: String },
     /// Removes the link that was made during a contact.
@@ -65,8 +65,8 @@ impl ConversationAction {
             Self::Name { contact, name } => {
                 C::NameCustomer { contact: id(contact)?, name: label(name)? }
             }
-            Self::ChangeCustomer { contact, address } => {
-                C::ChangeCustomer { contact: id(contact)?, address: label(address)? }
+            Self::ChangeCustomer { contact, email } => {
+                C::ChangeCustomer { contact: id(contact)?, address: label(email)? }
             }
             Self::Link { contact, customer } => {
                 C::LinkCustomer { contact: id(contact)?, customer: label(customer)? }

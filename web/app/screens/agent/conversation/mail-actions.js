@@ -26,7 +26,7 @@ function changeCustomer({state}, message) {
     async onSubmit(form) {
       const address = String(new FormData(form).get('address'))
       const {contact} = state.status
-      await change('POST', '/v1/conversations/actions', {action: 'change-customer', contact, address})
+      await change('POST', '/v1/conversations/actions', {action: 'change-customer', contact, email: address})
       // The notice of the change may not have loaded yet, and a draft must not keep the colleague's address.
       state.chooseMail('reply')
       state.editEnvelope({to: address.trim(), cc: ''})
