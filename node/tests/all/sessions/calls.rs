@@ -250,12 +250,14 @@ async fn erased_customer_is_hidden_on_all_nodes() {
     let ask = api::ListErasuresRequest { linearizable: true, after: None };
     for who in [EDGE, ADMIN] {
         let response = reads(3, who).list_erasures(ask).await.unwrap().into_inner();
-        let [erased] = &response.customers[..] else { panic!("{response:?}") };
-        assert_eq!(erased.recordings, ["kyiv:2026-12-21/pbx1-7-*"]);
-        assert_eq!(
-            (response.key.is_some(), erased.customer.len()),
-            if who == ADMIN { (true, 16) } else { (false, 0) }
-        );
+        assert_eq!(response.customers.len(), 4, "one for each form of the number: {response:?}");
+        for erased in &response.customers {
+            assert_eq!(erased.recordings, ["kyiv:2026-12-21/pbx1-7-*"]);
+            assert_eq!(
+                (response.key.is_some(), erased.customer.len()),
+                if who == ADMIN { (true, 16) } else { (false, 0) }
+            );
+        }
     }
 }
 

@@ -423,5 +423,5 @@ fn keys_webhooks_and_erasure_take_effect() {
     page.click("button", "Erase customer");
     page.fill("textbox", "to confirm", CUSTOMER);
     confirm(&page, &["cannot be undone"]);
-    page.wait_for_all(&["Customers erased: 1"]);
+    page.wait_for_all(&["Erased ids and number forms: 4"]);
 }

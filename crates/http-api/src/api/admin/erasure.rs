@@ -94,6 +94,7 @@ struct ErasurePlan {
 /// The customers erased so far.
 #[derive(Debug, Serialize, JsonSchema)]
 struct ErasureList {
+    /// Number of erased IDs. Each form of a phone number counts separately.
     count: usize,
     /// The contents of the file for `quorumcall node restore --erased`.
     file: String,
