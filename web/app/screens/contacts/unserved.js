@@ -75,12 +75,12 @@ export const dismiss = (contact, signal) =>
 
 /** @param {StrandedContact[]} stranded @param {Directory} directory */
 export function strandedBanners(stranded, directory) {
-  const bySite = Map.groupBy(stranded, contact => contact.site)
-  return [...bySite].map(([site, contacts]) =>
-    banner({
+  return [...new Set(stranded.map(contact => contact.site))].map(site => {
+    const contacts = stranded.filter(contact => contact.site === site)
+    return banner({
       tone: 'warn',
       title: t('contacts-stranded', {site: isolate(directory.name('site', site)), count: contacts.length}),
       detail: joinParts(contacts.map(({customer}) => isolate(formatPhone(customer ?? '')))),
-    }),
-  )
+    })
+  })
 }
