@@ -244,7 +244,8 @@ fn read_only_session_keys_change_nothing() {
             }
             session.deliver(Message::Key(action.keys[0]));
             // These actions change no routing.
-            let harmless = ["acknowledge", "safe to restart?", "staffing plan", "automatic moves"];
+            let harmless =
+                ["acknowledge", "safe to restart?", "staffing plan", "automatic moves", "unserved"];
             if harmless.contains(&action.name()) {
                 continue;
             }

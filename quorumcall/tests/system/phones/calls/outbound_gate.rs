@@ -6,13 +6,15 @@ use super::ivr::{FLOW_NUMBER, FLOWS_LOADED, with_flow};
 use crate::phones::fixture::PhoneFixture;
 use crate::phones::kyiv_config;
 
+/// The PBX's own outbound route, which a flow's transfer takes.
+const ROUTE: &str = "[from-internal]\nexten => _0441X.,1,Dial(PJSIP/${EXTEN}@trunk)\n";
 const FLOW: &str = "[[flow]]\nid = 'main'\nname = 'Main'\n[[flow.step]]\nid = 'out'\ntransfer = ";
 
 #[test]
 fn only_permitted_numbers_reach_the_carrier() {
     with_asterisk(async || {
         let centre = PhoneFixture::bootstrap_centre("outbound-gate");
-        let kyiv = Asterisk::start(with_flow(kyiv_config()));
+        let kyiv = Asterisk::start(with_flow(kyiv_config()).append("extensions.conf", ROUTE));
         let connector = centre.start_connector("kyiv", &kyiv);
         let (carrier, anna) = (kyiv.caller("ann"), kyiv.phone("anna"));
         anna.call("*45").until_ended().await;
