@@ -4236,7 +4236,8 @@ pub struct ListRecordsRequest {
     #[prost(string, optional, tag = "11")]
     pub after: ::core::option::Option<::prost::alloc::string::String>,
     /// Only unserved customers: identifiable, not served since, not dismissed, and without a live contact. Returns
-    /// each customer's last matching contact. With `live`, also returns their stranded contacts.
+    /// each customer's last matching contact. With `live`, also returns their stranded contacts. With `outcomes`, any
+    /// unanswered contact with one of them counts as unserved, such as a failed outbound call.
     #[prost(bool, tag = "12")]
     pub unreached: bool,
     /// Only contacts counted in this report metric. `queue`, `agent` and `site` then select the
@@ -4268,6 +4269,10 @@ pub struct ListRecordsRequest {
     /// the contacts that were live at a given time.
     #[prost(uint64, optional, tag = "20")]
     pub arrived_before_ms: ::core::option::Option<u64>,
+    /// Ignores `outcomes`, which then apply only on nodes up to release 0.1.6. Without outcomes, those nodes count
+    /// every unanswered contact as `unreached`.
+    #[prost(bool, tag = "21")]
+    pub ignore_outcomes: bool,
 }
 /// A page of closed contacts.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -13460,7 +13465,7 @@ pub struct GetThreadResponse {
     /// Required.
     #[prost(message, optional, tag = "1")]
     pub freshness: ::core::option::Option<Freshness>,
-    /// Oldest first.
+    /// Oldest first. A full page of an e-mail thread's latest messages begins with the earlier message that names its customer.
     #[prost(message, repeated, tag = "2")]
     pub messages: ::prost::alloc::vec::Vec<RecordedMessage>,
     /// Whether later messages may exist.
@@ -13816,6 +13821,10 @@ pub struct ListedConversation {
     /// Whether a pending thread waits for the customer.
     #[prost(bool, tag = "11")]
     pub awaits_customer: bool,
+    /// For a block, the address from which `customer` wrote. If it is another address, such as a web form's, only mail through
+    /// it is blocked. If absent, the block also covers the mail that `customer` sends for other authors. Since release 0.2.0.
+    #[prost(string, optional, tag = "12")]
+    pub blocked_through: ::core::option::Option<::prost::alloc::string::String>,
 }
 /// The state of a listed conversation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
@@ -19439,8 +19448,8 @@ pub mod voicemails_client {
             let request = crate::rpc::encode_request(request.into_request());
             crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
-        /// Returns the audio to a caller who may list the contact's messages, or to a listener. The read is audited. Below feature
-        /// level 7, the audio is deleted when the contact closes.
+        /// Returns the audio to a listener, to the contact's agent, or to an agent whose current customer left it. The read is audited.
+        /// Below feature level 7, the audio is deleted when the contact closes. Fails with `DATA_LOSS` if every node has lost it.
         pub async fn get_audio(
             &mut self,
             request: impl tonic::IntoRequest<super::GetVoicemailAudioRequest>,
@@ -19471,8 +19480,8 @@ pub mod voicemails_server {
             &self,
             request: tonic::Request<super::DeliverVoicemailRequest>,
         ) -> std::result::Result<tonic::Response<super::Answer>, tonic::Status>;
-        /// Returns the audio to a caller who may list the contact's messages, or to a listener. The read is audited. Below feature
-        /// level 7, the audio is deleted when the contact closes.
+        /// Returns the audio to a listener, to the contact's agent, or to an agent whose current customer left it. The read is audited.
+        /// Below feature level 7, the audio is deleted when the contact closes. Fails with `DATA_LOSS` if every node has lost it.
         async fn get_audio(
             &self,
             request: tonic::Request<super::GetVoicemailAudioRequest>,

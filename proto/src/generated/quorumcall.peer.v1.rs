@@ -392,6 +392,9 @@ pub struct ProbeResponse {
     /// Whether the contacts' files take most of their disk budget on the node.
     #[prost(bool, tag = "230")]
     pub has_filling_file_budget: bool,
+    /// Whether the node's records keep a contact's file that no node has.
+    #[prost(bool, tag = "231")]
+    pub has_lost_files: bool,
     /// Whether the node detected a disk rollback at a start within the last few minutes.
     #[prost(bool, tag = "16")]
     pub went_back: bool,

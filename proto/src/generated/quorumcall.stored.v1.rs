@@ -9497,7 +9497,7 @@ pub struct ConversationCommand {
     /// Required.
     #[prost(
         oneof = "conversation_command::Command",
-        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 240, 241, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20, 21, 22, 23, 24, 250, 25"
+        tags = "1, 2, 3, 4, 5, 320, 6, 7, 8, 9, 10, 240, 241, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20, 21, 22, 23, 24, 250, 25"
     )]
     pub command: ::core::option::Option<conversation_command::Command>,
 }
@@ -9569,6 +9569,17 @@ pub mod conversation_command {
     /// Confirms for 60 s that chat visitors are still connected.
     #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
     pub struct RenewPresence {
+        /// The inbox.
+        #[prost(string, tag = "1")]
+        pub inbox: ::prost::alloc::string::String,
+        /// At most 500 threads.
+        #[prost(string, repeated, tag = "2")]
+        pub threads: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    }
+    /// Reports that chat visitors have closed their last connection. Until their presence is renewed, replies are also e-mailed.
+    /// Since feature level 7.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct ReportDisconnection {
         /// The inbox.
         #[prost(string, tag = "1")]
         pub inbox: ::prost::alloc::string::String,
@@ -9844,6 +9855,8 @@ pub mod conversation_command {
         CustomerTyping(CustomerTyping),
         #[prost(message, tag = "5")]
         RenewPresence(RenewPresence),
+        #[prost(message, tag = "320")]
+        ReportDisconnection(ReportDisconnection),
         #[prost(message, tag = "6")]
         Leave(Leave),
         #[prost(message, tag = "7")]
@@ -10247,6 +10260,9 @@ pub struct Conversation {
     /// The offer token of that agent, or 0. Since feature level 7.
     #[prost(uint64, tag = "29")]
     pub reassigned_token: u64,
+    /// Whether the chat's visitor has disconnected since their presence was last renewed. Since feature level 7.
+    #[prost(bool, tag = "320")]
+    pub is_disconnected: bool,
 }
 /// A reference to a reply that awaits delivery.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -14458,6 +14474,10 @@ pub struct BackupHead {
     /// Whether the node had not finished an earlier erasure, so that the record files may contain erased customers.
     #[prost(bool, tag = "10")]
     pub awaits_erasure: bool,
+    /// The number of contacts' files that the backup lacks because every node had lost them, apart from those that the state names.
+    /// Since feature level 7.
+    #[prost(uint64, tag = "11")]
+    pub lost_files: u64,
 }
 /// A record file, as stored in a node's data directory.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
