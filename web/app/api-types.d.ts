@@ -569,8 +569,8 @@ export type ClosedContact = {
   amendments: ({
     /** The customer's rating, from 0 to 100. */
     csat?: number
-    /** Whether a supervisor dismissed the contact from the list of unserved customers. */
-    dismissed: boolean
+    /** `true` if a supervisor dismissed the contact from the list of unserved customers. */
+    dismissed?: boolean
     /** Disposition code assigned by an agent after a transfer or after wrap-up ended. */
     disposition?: string
     /** Notes added later by an agent. */
@@ -849,8 +849,8 @@ export type Contact = {
   amendments?: ({
     /** The customer's rating, from 0 to 100. */
     csat?: number
-    /** Whether a supervisor dismissed the contact from the list of unserved customers. */
-    dismissed: boolean
+    /** `true` if a supervisor dismissed the contact from the list of unserved customers. */
+    dismissed?: boolean
     /** Disposition code assigned by an agent after a transfer or after wrap-up ended. */
     disposition?: string
     /** Notes added later by an agent. */
@@ -2100,8 +2100,8 @@ export type ExportedContact = {
   amendments: ({
     /** The customer's rating, from 0 to 100. */
     csat: number | null
-    /** Whether a supervisor dismissed the contact from the list of unserved customers. */
-    dismissed?: boolean
+    /** `true` if a supervisor dismissed the contact from the list of unserved customers. */
+    dismissed?: boolean | null
     /** Disposition code assigned by an agent after a transfer or after wrap-up ended. */
     disposition: string | null
     /** Notes added later by an agent. */

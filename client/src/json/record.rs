@@ -145,9 +145,9 @@ pub struct Amendment {
     pub recording: Option<String>,
     /// Notes added later by an agent.
     pub notes: Option<String>,
-    /// Whether a supervisor dismissed the contact from the list of unserved customers.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub dismissed: bool,
+    /// `true` if a supervisor dismissed the contact from the list of unserved customers.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub dismissed: Option<bool>,
 }
 
 impl Amendment {
@@ -167,7 +167,7 @@ impl Amendment {
             What::PassedOut(number) => Self { passed_out: Some(number), ..nothing },
             What::Recording(reference) => Self { recording: Some(reference), ..nothing },
             What::Notes(notes) => Self { notes: Some(notes), ..nothing },
-            What::Dismissed(_) => Self { dismissed: true, ..nothing },
+            What::Dismissed(_) => Self { dismissed: Some(true), ..nothing },
             What::Passage(_) | What::WrappedUp(_) | What::ServedOnIsland(_) | What::Script(_) => {
                 return None;
             }

@@ -22,7 +22,7 @@ pub(crate) fn is_already_applied(amendment: &Amendment, record: &ClosedContact) 
     amendment.csat.is_none()
         && amendment.nps.is_none()
         && amendment.passed_out.is_none()
-        && !amendment.dismissed
+        && amendment.dismissed.is_none()
         && is_covered(&record.disposition, &amendment.disposition)
         && is_covered(&record.recording, &amendment.recording)
         && is_covered(&record.notes, &amendment.notes)
@@ -47,7 +47,7 @@ pub(crate) fn format_amendment(amendment: &Amendment) -> String {
     if let Some(resolved) = amendment.resolved {
         facts.fact("resolved", yes_or_no(resolved));
     }
-    if amendment.dismissed {
+    if amendment.dismissed.is_some() {
         facts.fact("dismissed", tr!("contact-dismissed-detail"));
     }
     if let Some(recording) = &amendment.recording {
