@@ -49,7 +49,7 @@ fn erased_file_is_deleted_from_the_disk_after_a_restart() {
     });
     let kept = stored[1].0;
     write_each(&store, stored.into_iter().flat_map(|(_, records)| records));
-    let erased = ErasedCustomers::with_erasures(Erasures::of_all(5, [hashed(5, "olena")], 6));
+    let erased = ErasedCustomers::with_erasures(Erasures::of_all(5, [hashed(5, "olena")], 5));
     while store.erase_step(&erased, nothing_live).unwrap() {}
     drop(store);
 

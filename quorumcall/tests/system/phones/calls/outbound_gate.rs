@@ -7,7 +7,7 @@ use crate::phones::fixture::PhoneFixture;
 use crate::phones::kyiv_config;
 
 /// The PBX's own outbound route, which a flow's transfer takes.
-const ROUTE: &str = "[from-internal]\nexten => _0441X.,1,Dial(PJSIP/${EXTEN}@trunk)\n";
+const ROUTE: &str = "[from-agents]\nexten => _0441X.,1,Dial(PJSIP/${EXTEN}@trunk)\n";
 const FLOW: &str = "[[flow]]\nid = 'main'\nname = 'Main'\n[[flow.step]]\nid = 'out'\ntransfer = ";
 
 #[test]
