@@ -131,7 +131,7 @@ fn backup_commands_warn_of_audio_that_every_node_has_lost() {
     for file in fs::read_dir(cluster.data_dir(1).join("assets")).expect("readable") {
         fs::remove_file(file.expect("readable").path()).expect("removable");
     }
-    let warning = "lacks audio or lists that every node had lost (files: 1)";
+    let warning = "lacks audio, lists or contacts' files that every node had lost (files: 1)";
     for args in [&save[..], &["snapshot", "inspect", &backup, "-o", "json"]] {
         let output = operator.run(args);
         assert!(output.status.success() && text(&output.stderr).contains(warning), "{output:?}");
