@@ -1,7 +1,7 @@
 //! Thread keys.
 //!
 //! A new thread's key is a hash of its correspondent, subject and root Message-ID. Our own
-//! Message-IDs embed the key, so a mail that cites one finds its thread, whoever sends it. Another
+//! Message-IDs embed the key, so a mail that cites one finds its thread from any sender. Another
 //! participant's answer to the customer's own mail has a key of its own, and joins a related thread
 //! only if that thread lists its sender.
 

@@ -1,7 +1,7 @@
 //! The callers who have not reached a queue, and the reports that the cluster still needs of them.
 //!
 //! No call waits for a report. Each caller has at most one report in flight, which keeps them in
-//! order. Callers who were turned away are also kept in a [journal](super::caller_journal), so that
+//! order. Rejected callers are also kept in a [journal](super::caller_journal), so that
 //! they survive a restart.
 
 use std::collections::{BTreeMap, BTreeSet};

@@ -36,7 +36,7 @@ pub struct ContactFollowUpArgs {
     pub dry_run: bool,
 }
 
-/// The way to reach the customer of a closed contact.
+/// The action with which an agent follows up a closed contact.
 #[derive(Debug, PartialEq, Eq)]
 enum FollowUp {
     Call(PhoneNumber),

@@ -16,7 +16,7 @@ use crate::ari::Request;
 use crate::connector::Connector;
 use crate::connector::background_requests::BackgroundResult;
 
-/// The longest silence that a caller hears while no node responds.
+/// The timeout of a node's decision, after which the transfer proceeds.
 const CHECK_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// A transfer that awaits the gate's decision.
