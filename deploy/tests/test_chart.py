@@ -25,6 +25,9 @@ EVERYTHING: Json = REQUIRED | {
         "service": SERVICE,
         "storage": {"className": "ssd"},
         "recordings": {"size": "1Ti", "className": "hdd"},
+        "serviceAccountName": "default",
+        "extraVolumes": [{"name": "offsite", "persistentVolumeClaim": {"claimName": "nas"}}],
+        "extraVolumeMounts": [{"name": "offsite", "mountPath": "/mnt/backups"}],
         **POD_OPTIONS,
     },
     "gateway": {
@@ -95,10 +98,32 @@ class ChartTest(unittest.TestCase):
             ("gateway.enabled=true,gateway.tlsSecret=tls,gateway.chat.enabled=true", "gateway.chat needs"),
             ("backup.enabled=true", "set backup.url"),
             ("export.enabled=true", "set export.url"),
+            ("restore.url=backups", "/restore/url"),
         ]:
             with self.subTest(settings):
                 self.assertIn(message, helm("template kyiv", REQUIRED, f"--set {settings}").stderr)
         self.assertIn("at most 38", helm("template " + "x" * 39, REQUIRED).stderr)
+
+    def test_s3_clients_can_use_workload_identities(self) -> None:
+        accounts = ",".join(f"{name}.serviceAccountName={name}-role" for name in ("node", "backup", "export"))
+        for template, account in [
+            ("node", "node-role"),
+            ("restore", "node-role"),
+            ("backup", "backup-role"),
+            ("export", "export-role"),
+            ("gateway", "default"),
+        ]:
+            with self.subTest(template):
+                manifests = helm("template kyiv", EVERYTHING, f"--set {accounts} -s templates/{template}.yaml").stdout
+                self.assertEqual(set(re.findall(r'serviceAccountName: "(.*)"', manifests)), {account})
+                self.assertNotRegex(manifests, r"key: AWS_\w+}", "static keys are optional")
+
+    def test_nodes_and_restore_job_mount_backup_directory(self) -> None:
+        for template in ("node", "restore"):
+            options = f"--set restore.url=/mnt/backups -s templates/{template}.yaml"
+            manifests = helm("template kyiv", EVERYTHING, options).stdout
+            self.assertIn("mountPath: /mnt/backups", manifests)
+            self.assertIn("claimName: nas", manifests)
 
     def test_ipv6_applies_to_every_listener(self) -> None:
         manifests = helm("template kyiv", EVERYTHING, "--set ipv6=true").stdout

@@ -28,7 +28,7 @@ clusterDomain: cluster.local
 # Listen on [::], for IPv6 and dual-stack Kubernetes clusters.
 ipv6: false
 
-# An existing service account for all pods. Its token is not mounted.
+# An existing service account for the pods that name none of their own. Its token is not mounted.
 serviceAccountName: default
 
 podSecurityContext:
@@ -53,6 +53,7 @@ node:
     annotations: {}
     loadBalancerClass: ""
     loadBalancerSourceRanges: []
+  # The volume also holds the node's backups.
   storage:
     size: 20Gi
     className: ""
@@ -72,6 +73,11 @@ node:
   minReadySeconds: 10
   # Container environment variables. QUORUMCALL_NODE__SECTION__KEY overrides node.toml.
   env: []
+  # A service account with a workload identity for the off-site backups' bucket.
+  serviceAccountName: ""
+  # Further volumes and mounts, as in a pod: for example, the off-site backups' directory. The restore job gets them too.
+  extraVolumes: []
+  extraVolumeMounts: []
   # No CPU limit: throttling delays heartbeats.
   resources:
     requests: {cpu: "2", memory: 1Gi}
@@ -129,13 +135,15 @@ gateway:
   podLabels: {}
   scheduling: {}
 
-# Encrypted backups of the whole cluster, and their restore check.
+# CronJobs for backups and restore checks on your own schedule, in addition to the nodes' automatic ones.
 backup:
   enabled: false
   # s3://BUCKET/PREFIX
   url: ""
-  # Secret with the keys `identity`, `passphrase`, AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. Default: RELEASE-backup.
+  # Secret with the keys `identity` and `passphrase`. Without a workload identity, it also needs AWS_ACCESS_KEY_ID and
+  # AWS_SECRET_ACCESS_KEY. Default: RELEASE-backup.
   secret: ""
+  serviceAccountName: ""
   region: us-east-1
   # URL of S3-compatible storage. Default: Amazon S3.
   endpoint: ""
@@ -161,8 +169,10 @@ export:
   enabled: false
   # s3://BUCKET/PREFIX
   url: ""
-  # Secret with the keys `identity`, AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. Default: RELEASE-export.
+  # Secret with the key `identity`. Without a workload identity, it also needs AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.
+  # Default: RELEASE-export.
   secret: ""
+  serviceAccountName: ""
   region: us-east-1
   # URL of S3-compatible storage. Default: Amazon S3.
   endpoint: ""
@@ -179,7 +189,9 @@ export:
   scheduling: {}
 
 restore:
-  # Stops this site's nodes, and restores from this s3:// URL into the first node's empty volume, with the settings of `backup`.
+  # Stops this site's nodes, and restores into the first node's empty volume from this s3:// URL, or from this path in
+  # `node.extraVolumeMounts`. Uses the nodes' service account, and `secret`, `region`, `endpoint`, `env` and `resources` of `backup`.
+  # The Secret's `passphrase` is the recovery key, or the passphrase of a CronJob's backup.
   url: ""
   # Further options of `quorumcall snapshot restore`.
   args: []

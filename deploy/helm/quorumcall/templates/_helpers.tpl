@@ -42,8 +42,9 @@ annotations:
 
 {{- define "quorumcall.podSpec" -}}
 {{- $values := (first .).Values -}}
-{{- $scheduling := (get $values (last .)).scheduling -}}
-serviceAccountName: {{ quote $values.serviceAccountName }}
+{{- $component := get $values (last .) -}}
+{{- $scheduling := $component.scheduling -}}
+serviceAccountName: {{ $component.serviceAccountName | default $values.serviceAccountName | quote }}
 automountServiceAccountToken: false
 {{- /* A Service named quorumcall-node would inject QUORUMCALL_NODE_* variables. */}}
 enableServiceLinks: false
@@ -92,6 +93,27 @@ resources:
   value: {{ .Values.log.format }}
 - name: QUORUMCALL_LOG
   value: {{ include "quorumcall.literal" .Values.log.filter }}
+{{- end }}
+
+{{/* Takes (list VALUES SECRET). Static keys take precedence over a workload identity, so the Secret may omit them. */}}
+{{- define "quorumcall.s3Env" -}}
+{{- $secret := last . -}}
+{{- range list "AWS_ACCESS_KEY_ID" "AWS_SECRET_ACCESS_KEY" -}}
+- name: {{ . }}
+  valueFrom:
+    secretKeyRef: {name: {{ $secret }}, key: {{ . }}, optional: true}
+{{ end -}}
+- name: AWS_REGION
+  value: {{ quote (first .).region }}
+{{- with (first .).endpoint }}
+- name: AWS_ENDPOINT_URL
+  value: {{ quote . }}
+- name: AWS_ALLOW_HTTP
+  value: {{ hasPrefix "http://" . | quote }}
+{{- end }}
+{{- with (first .).env }}
+{{ toYaml . }}
+{{- end }}
 {{- end }}
 
 {{/* Liveness does not depend on the quorum, so a partition restarts nothing. */}}

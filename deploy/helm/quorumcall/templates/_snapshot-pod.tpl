@@ -1,12 +1,13 @@
 {{/* Pod template that runs `quorumcall snapshot`. Takes `root`, `args`, and optionally a node's volume `claim`. */}}
 {{- define "quorumcall.snapshotPod" -}}
 {{- $backup := .root.Values.backup -}}
+{{- $node := .root.Values.node -}}
 {{- $component := list .root "backup" -}}
 {{- $secret := $backup.secret | default (printf "%s-backup" .root.Release.Name) | quote -}}
 metadata:
   {{- include "quorumcall.podMetadata" $component | nindent 2 }}
 spec:
-  {{- /* A pod with a node's volume must be scheduled like the node. */}}
+  {{- /* A pod with a node's volume is scheduled like the node, and has the node's access to the off-site backups. */}}
   {{- include "quorumcall.podSpec" (empty .claim | ternary $component (list .root "node")) | nindent 2 }}
   restartPolicy: Never
   containers:
@@ -22,27 +23,15 @@ spec:
           value: /etc/quorumcall/backup/identity
         - name: QUORUMCALL_PASSPHRASE_FILE
           value: /etc/quorumcall/backup/passphrase
-        {{- range list "AWS_ACCESS_KEY_ID" "AWS_SECRET_ACCESS_KEY" }}
-        - name: {{ . }}
-          valueFrom:
-            secretKeyRef: {name: {{ $secret }}, key: {{ . }}}
-        {{- end }}
-        - name: AWS_REGION
-          value: {{ quote $backup.region }}
-        {{- with $backup.endpoint }}
-        - name: AWS_ENDPOINT_URL
-          value: {{ quote . }}
-        - name: AWS_ALLOW_HTTP
-          value: {{ hasPrefix "http://" . | quote }}
-        {{- end }}
-        {{- with $backup.env }}
-        {{- toYaml . | nindent 8 }}
-        {{- end }}
+        {{- include "quorumcall.s3Env" (list $backup $secret) | nindent 8 }}
       volumeMounts:
         - {name: secret, mountPath: /etc/quorumcall/backup, readOnly: true}
         - {name: tmp, mountPath: /tmp}
         {{- if .claim }}
         - {name: data, mountPath: /var/lib/quorumcall}
+        {{- with $node.extraVolumeMounts }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
         {{- end }}
   volumes:
     - name: secret
@@ -52,5 +41,8 @@ spec:
     {{- with .claim }}
     - name: data
       persistentVolumeClaim: {claimName: {{ . }}}
+    {{- with $node.extraVolumes }}
+    {{- toYaml . | nindent 4 }}
+    {{- end }}
     {{- end }}
 {{- end }}

@@ -37,22 +37,7 @@ spec:
               env:
                 - name: QUORUMCALL_IDENTITY
                   value: /etc/quorumcall/export/identity
-                {{- range list "AWS_ACCESS_KEY_ID" "AWS_SECRET_ACCESS_KEY" }}
-                - name: {{ . }}
-                  valueFrom:
-                    secretKeyRef: {name: {{ $secret }}, key: {{ . }}}
-                {{- end }}
-                - name: AWS_REGION
-                  value: {{ quote $export.region }}
-                {{- with $export.endpoint }}
-                - name: AWS_ENDPOINT_URL
-                  value: {{ quote . }}
-                - name: AWS_ALLOW_HTTP
-                  value: {{ hasPrefix "http://" . | quote }}
-                {{- end }}
-                {{- with $export.env }}
-                {{- toYaml . | nindent 16 }}
-                {{- end }}
+                {{- include "quorumcall.s3Env" (list $export $secret) | nindent 16 }}
               volumeMounts:
                 - {name: secret, mountPath: /etc/quorumcall/export, readOnly: true}
                 - {name: tmp, mountPath: /tmp}

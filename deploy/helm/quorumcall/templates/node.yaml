@@ -83,6 +83,9 @@ spec:
             {{- end }}
             - {name: token, mountPath: /etc/quorumcall/join, readOnly: true}
             - {name: tmp, mountPath: /tmp}
+            {{- with .Values.node.extraVolumeMounts }}
+            {{- toYaml . | nindent 12 }}
+            {{- end }}
       volumes:
         - name: token
           secret:
@@ -91,6 +94,9 @@ spec:
             optional: true
         - name: tmp
           emptyDir: {}
+        {{- with .Values.node.extraVolumes }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
   volumeClaimTemplates:
     - metadata:
         name: data
