@@ -1,14 +1,11 @@
 //! Interactive prompts and messages.
 
-mod hidden;
 mod progress_bar;
 
 use std::io::{self, BufRead, IsTerminal, Read, Write};
 
 use acd::text::Label;
 use i18n::tr;
-
-use self::hidden::{EchoGuard, read_hidden};
 
 pub(crate) use self::progress_bar::ProgressBar;
 
@@ -120,16 +117,7 @@ impl Terminal for StandardTerminal {
     }
 
     fn prompt_secret(&mut self, question: &str) -> io::Result<String> {
-        let answer = {
-            let _hidden = EchoGuard::disable_echo()?;
-            let mut err = io::stderr().lock();
-            write!(err, "{question} ")?;
-            err.flush()?;
-            read_hidden(&mut io::stdin().lock())
-        };
-        // The newline was not echoed either.
-        self.say("");
-        answer
+        i18n::prompt_secret(question, i18n::OnSignal::Terminate)
     }
 
     fn say(&mut self, line: &str) {

@@ -1,30 +1,58 @@
 //! Prompts without echo.
 
-use std::io::{self, Read};
+use std::io::{self, Read, Write};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::thread;
 
-use i18n::tr;
 use rustix::termios::{self, LocalModes, OptionalActions, SpecialCodeIndex, Termios};
 use signal_hook::consts::{SIGHUP, SIGINT, SIGQUIT, SIGTERM};
 use signal_hook::iterator::Signals;
 use signal_hook::low_level::emulate_default_handler;
 
-use super::ANSWER_BYTES_MAX;
+use crate::tr;
+
+/// The maximum length of a secret in bytes.
+const SECRET_BYTES_MAX: usize = 1_024;
 
 /// The terminal modes saved while echo is off. `None` while echo is on.
 static SAVED_MODES: Mutex<Option<Termios>> = Mutex::new(None);
+
+/// What a termination signal does, during and after a [prompt](prompt_secret).
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum OnSignal {
+    /// The process ends.
+    Terminate,
+    /// The process continues, because it has its own handlers.
+    Continue,
+}
+
+/// Prints `question` to standard error, and reads a line from the terminal without echo.
+///
+/// # Errors
+///
+/// Returns [`Interrupted`](io::ErrorKind::Interrupted) on Ctrl-C, and another error if standard
+/// input is no terminal.
+pub fn prompt_secret(question: &str, on_signal: OnSignal) -> io::Result<String> {
+    watch_signals(on_signal)?;
+    let answer = {
+        let _hidden = EchoGuard::disable_echo()?;
+        write!(io::stderr(), "{question} ")?;
+        read_hidden(&mut io::stdin().lock())
+    };
+    // The newline was not echoed either. Fails only if standard error is closed.
+    let _ = writeln!(io::stderr());
+    answer
+}
 
 fn saved_termios() -> MutexGuard<'static, Option<Termios>> {
     SAVED_MODES.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
 /// Guard that disables echo and restores it on drop, since the shell inherits the terminal modes.
-pub(super) struct EchoGuard;
+struct EchoGuard;
 
 impl EchoGuard {
-    pub(super) fn disable_echo() -> io::Result<Self> {
-        watch_signals()?;
+    fn disable_echo() -> io::Result<Self> {
         let input = io::stdin();
         let before = termios::tcgetattr(&input)?;
         let mut hidden = before.clone();
@@ -57,9 +85,8 @@ fn restore_echo(shown: &mut Option<Termios>) {
 
 /// Installs handlers that restore the terminal before a fatal signal takes effect.
 ///
-/// They stay installed from the first prompt on; nothing that runs after such a prompt handles
-/// these signals itself.
-fn watch_signals() -> io::Result<()> {
+/// They stay installed from the first prompt on.
+fn watch_signals(on_signal: OnSignal) -> io::Result<()> {
     static HANDLERS_INSTALLED: Mutex<bool> = Mutex::new(false);
     let mut are_watched = HANDLERS_INSTALLED.lock().unwrap_or_else(PoisonError::into_inner);
     if !*are_watched {
@@ -69,7 +96,9 @@ fn watch_signals() -> io::Result<()> {
                 // Hold the lock until exit, so that echo cannot be disabled again.
                 let mut shown = saved_termios();
                 restore_echo(&mut shown);
-                _ = emulate_default_handler(signal);
+                if on_signal == OnSignal::Terminate {
+                    _ = emulate_default_handler(signal);
+                }
             }
         })?;
         *are_watched = true;
@@ -78,11 +107,7 @@ fn watch_signals() -> io::Result<()> {
 }
 
 /// Reads a line key by key, emulating the terminal's line editing.
-///
-/// # Errors
-///
-/// Returns [`Interrupted`](io::ErrorKind::Interrupted) on Ctrl-C.
-pub(super) fn read_hidden(input: &mut impl Read) -> io::Result<String> {
+fn read_hidden(input: &mut impl Read) -> io::Result<String> {
     const CTRL_C: u8 = 0x03;
     const CTRL_D: u8 = 0x04;
     const CTRL_U: u8 = 0x15;
@@ -107,7 +132,7 @@ pub(super) fn read_hidden(input: &mut impl Read) -> io::Result<String> {
                 while typed.pop().is_some_and(|byte| byte & 0xc0 == 0x80) {}
             }
             key if key < b' ' => {}
-            key if (typed.len() as u64) < ANSWER_BYTES_MAX => typed.push(key),
+            key if typed.len() < SECRET_BYTES_MAX => typed.push(key),
             _ => {}
         }
     }
@@ -133,7 +158,7 @@ mod tests {
             assert_eq!(read(keys).expect("a line"), line, "{keys:?}");
         }
         let long = "x".repeat(2_000);
-        assert_eq!(read(&long).expect("a line").len() as u64, ANSWER_BYTES_MAX);
+        assert_eq!(read(&long).expect("a line").len(), SECRET_BYTES_MAX);
         for keys in ["half\u{3}", "half\u{1c}"] {
             assert_eq!(read(keys).expect_err("Ctrl-C").kind(), io::ErrorKind::Interrupted);
         }
