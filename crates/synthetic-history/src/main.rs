@@ -1,5 +1,5 @@
 //! Writes a year of synthetic records into the data directory of a stopped node, for
-//! `chaos-tests/year-benchmark`. Routing ten million contacts through a node would take hours.
+//! the benchmarks in `chaos-tests`. Routing ten million contacts through a node would take hours.
 //!
 //! The directory must have no records. The new segments stand in for the log entries up to
 //! `LAST_INDEX`, which the node must already have: one entry per segment, and the rest in the last.
