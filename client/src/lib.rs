@@ -50,7 +50,7 @@
 //! | `connection` | [`Client`], identities, mutual TLS, [`ssh_login`], retries and failover |
 //! | `secrets` | API keys, session secrets, invitations |
 //! | `sections` | the features' parts of an agent's session: [`Sections`] |
-//! | `json` | [`live`], [`counters`], [`period`], [`quality`], [`responses`], [`scores`], [`surveys`], [`record`], [`message`], [`transcript`], [`incident`], [`ivr`], [`rebalancing`], [`resilience`], [`labels`] |
+//! | `json` | [`live`], [`counters`], [`period`], [`quality`], [`responses`], [`scores`], [`surveys`], [`record`], [`message`], [`transcript`], [`incident`], [`ivr`], [`rebalancing`], [`resilience`], [`backups`], [`labels`] |
 
 #![warn(missing_docs)]
 
@@ -68,6 +68,7 @@ mod streams;
 pub use calls::administration::administer_at;
 pub use calls::dashboard::Boards;
 pub use calls::export::{Export, ExportWithoutHistory};
+pub use calls::features::automatic_backups::ExportedKey;
 pub use calls::features::messages::ThreadFeed;
 pub use calls::features::recording_problems::has_unattributed_parts;
 pub use calls::query::Question;
@@ -87,7 +88,7 @@ pub use connection::tls::{CertificateExpired, certificate_expiry_ms};
 pub use connection::translation::{set_error_translator, with_error_translator};
 pub use connection::{ACT_BYTES, Client, answer_bytes_max, new_request, reads};
 pub use json::{
-    counters, incident, ivr, labels, live, message, period, quality, rebalancing, record,
+    backups, counters, incident, ivr, labels, live, message, period, quality, rebalancing, record,
     resilience, responses, scores, surveys, transcript,
 };
 pub use proto::ATTACHMENT_BYTES_MAX;

@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use crate::api::v1::ChannelSecret;
+use crate::api::v1::{BackupSecret, ChannelSecret};
 use crate::stored::v1::config_command::PutWebhook;
 use crate::stored::v1::credential_command::ChangePassword;
 use crate::stored::v1::duty_command::SetPassword;
@@ -46,6 +46,18 @@ impl fmt::Debug for SetPassword {
 impl fmt::Debug for ChangePassword {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_struct("ChangePassword").finish_non_exhaustive()
+    }
+}
+
+impl fmt::Debug for crate::api::v1::FileKey {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("FileKey").finish_non_exhaustive()
+    }
+}
+
+impl fmt::Debug for BackupSecret {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("BackupSecret").finish_non_exhaustive()
     }
 }
 

@@ -58,6 +58,8 @@ fn generate(out_dir: &Path) -> Result<(), Box<dyn Error>> {
             "quorumcall.api.v1.WithInvitationRequest",
             "quorumcall.api.v1.WithPasswordRequest",
             // These have redacting `Debug` implementations in `src/secrets.rs`.
+            "quorumcall.api.v1.BackupSecret",
+            "quorumcall.api.v1.FileKey",
             "quorumcall.api.v1.ChannelSecret",
             "quorumcall.stored.v1.ConfigCommand.PutWebhook",
             "quorumcall.stored.v1.CredentialCommand.ChangePassword",

@@ -37,6 +37,7 @@
 
 pub mod alarms;
 pub mod announcements;
+pub mod backups;
 mod call_controls;
 pub mod campaigns;
 pub mod channels;
@@ -45,6 +46,7 @@ pub mod conversations;
 pub mod do_not_call;
 pub mod drills;
 pub mod elevations;
+pub mod holders;
 pub mod incidents;
 pub mod ivr;
 pub mod phone_access;
@@ -273,6 +275,23 @@ registry::features! {
             /// A command about an agent's PIN. Sent by agents, admins and nodes.
             PhonePin(PhonePinCommand),
         items: [PhonePin = 120],
+    }
+    backups::Backups {
+        commands:
+            /// A command about automatic backups or the recovery key. Sent by admins, operators and
+            /// nodes.
+            Backup(BackupCommand),
+        items: [BackupState = 130, NodeBackups = 131, SiteLaunchOptions = 132],
+        objects: [
+            /// The destination of off-site backups.
+            BackupSettings,
+        ],
+    }
+    holders::Holders {
+        commands:
+            /// A command about the holders of recordings. Sent by the leader and admins.
+            Holder(HolderCommand),
+        items: [HolderAssignments = 140],
     }
 }
 

@@ -1,7 +1,8 @@
 //! The copies of data outside the replicated log: recordings and backups.
 
-use cli::Failure;
+use cli::{ErrorCode, Failure};
 use client::Client;
+use client::backups::{BackupLocation, BackupOverview};
 use i18n::tr;
 use proto::api::v1 as api;
 use proto::stored::v1 as stored;
@@ -18,6 +19,7 @@ const PAGES_MAX: usize = 10;
 const RECORDINGS: &str = "recordings";
 const BACKUP: &str = "backup";
 const RESTORE_CHECK: &str = "restore-check";
+const OFF_SITE: &str = "off-site";
 
 /// The evidence of recordings and backups. An error says why a part could not be read.
 #[derive(Debug)]
@@ -26,6 +28,8 @@ pub(crate) struct DataCopies {
     pub nodes: Result<Vec<api::NodeStatus>, String>,
     /// The recent audit entries about continuity, oldest first.
     pub audit: Result<Vec<stored::AuditRecord>, String>,
+    /// The automatic backups. Empty below their feature level.
+    pub automatic: Result<Box<api::BackupStatus>, String>,
 }
 
 impl DataCopies {
@@ -34,7 +38,13 @@ impl DataCopies {
             Ok(response) => Ok(response.cluster.unwrap_or_default().nodes),
             Err(error) => Err(Failure::from(error).why),
         };
-        Self { nodes, audit: read_audit(client, now_ms).await }
+        let status = client.ask(api::GetBackupStatusRequest::default()).await;
+        let automatic = match status.map_err(Failure::from) {
+            // The only rejection is `needs-upgrade`.
+            Err(Failure { code: ErrorCode::Refused, .. }) => Ok(api::BackupStatus::default()),
+            status => status.map_err(|failure| failure.why),
+        };
+        Self { nodes, audit: read_audit(client, now_ms).await, automatic: automatic.map(Box::new) }
     }
 
     /// Returns the rows to show until the first read has finished.
@@ -53,12 +63,70 @@ impl DataCopies {
             Ok(nodes) => recording_rows(nodes),
             Err(why) => vec![unknown(RECORDINGS, why)],
         };
-        rows.extend(match &self.audit {
+        let manual = match &self.audit {
             Ok(records) => backup_rows(records),
             Err(why) => [BACKUP, RESTORE_CHECK].map(|kind| unknown(kind, why)),
-        });
+        };
+        match &self.automatic {
+            Ok(status) if status.is_enabled => {
+                rows.extend(automatic_rows(&(&**status).into()));
+                // Manual backups are optional beside automatic ones.
+                rows.extend(manual.into_iter().filter(|row| row.since_ms.is_some()));
+            }
+            Ok(_) => rows.extend(manual),
+            Err(why) => {
+                rows.push(ServiceRow { name: OFF_SITE.into(), ..unknown(BACKUP, why) });
+                rows.extend(manual);
+            }
+        }
         rows
     }
+}
+
+/// Returns a row for the backups of each location, and one for each restore check.
+fn automatic_rows(overview: &BackupOverview) -> Vec<ServiceRow> {
+    let rows = |site: &str, name: &str, subject: &str, backups: &BackupLocation| {
+        let has_alarm = |kind: &str| {
+            let mut alarms = overview.problems.iter().filter(|it| it.is_alarm);
+            alarms.any(|it| it.kind == kind && it.subject.as_deref() == Some(subject))
+        };
+        let (tone, state) = match backups.state {
+            "skipped" => (Tone::Warning, tr!("backup-state-skipped")),
+            "failed" => (Tone::Warning, tr!("backup-state-failed")),
+            _ if has_alarm("backup-missing") || has_alarm("backup-old") => {
+                (Tone::Warning, tr!("backup-state-overdue"))
+            }
+            _ if backups.list_error.is_some() => (Tone::Warning, tr!("backup-state-list-stale")),
+            "pending" => (Tone::Dim, tr!("backup-state-pending")),
+            _ => (Tone::Good, tr!("console-services-backup-verified")),
+        };
+        let row = |kind, since_ms, error: Option<&String>| ServiceRow {
+            since_ms,
+            last_error: error.cloned().unwrap_or_default(),
+            ..ServiceRow::new(site, kind, name)
+        };
+        let error = backups.error.as_ref().or(backups.list_error.as_ref());
+        let check = backups.checked_ms.map(|at_ms| {
+            let row = row(RESTORE_CHECK, Some(at_ms), backups.check_error.as_ref());
+            match backups.check_error {
+                Some(_) => row.with_state(Tone::Warning, tr!("console-services-check-failed")),
+                None => row.with_state(Tone::Good, tr!("console-services-check-passed")),
+            }
+        });
+        [row(BACKUP, backups.newest_ms, error).with_state(tone, state)].into_iter().chain(check)
+    };
+    let mut all = Vec::new();
+    for it in &overview.nodes {
+        let (name, subject) = (format!("{}-{}", it.site, it.node), it.node.to_string());
+        all.extend(rows(&it.site, &name, &subject, &it.backups));
+    }
+    match &overview.off_site {
+        Some(off_site) => all.extend(rows("", OFF_SITE, OFF_SITE, &off_site.backups)),
+        None => all.push(
+            ServiceRow::new("", BACKUP, OFF_SITE).with_state(Tone::Dim, tr!("backup-state-unset")),
+        ),
+    }
+    all
 }
 
 async fn read_audit(client: &Client, now_ms: u64) -> Result<Vec<stored::AuditRecord>, String> {

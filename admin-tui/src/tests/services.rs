@@ -60,7 +60,8 @@ fn copies() -> DataCopies {
     let command = Some(stored::any_command::Command::Duty(stored::DutyCommand { command }));
     let command = Some(stored::AnyCommand { command });
     let record = stored::AuditRecord { at_ms, command, ..Default::default() };
-    DataCopies { nodes: Ok(vec![holder]), audit: Ok(vec![record]) }
+    let automatic = Ok(Box::default());
+    DataCopies { nodes: Ok(vec![holder]), audit: Ok(vec![record]), automatic }
 }
 
 fn opened(appearance: Appearance, size: (u16, u16), copies: DataCopies) -> Session {
@@ -83,6 +84,32 @@ fn services_render_at_every_size() {
         assert!(!text.contains('\u{1b}'), "{text}");
         insta::assert_snapshot!(format!("services-{terminal}"), text);
     }
+}
+
+#[test]
+fn automatic_backups_are_listed_by_location() {
+    let newest = Some(stored::SavedBackup { taken_ms: sample::NOW_MS, ..Default::default() });
+    let failure = Some(stored::BackupFailure { detail: "denied".into(), ..Default::default() });
+    let report = Some(stored::BackupReport { newest, ..Default::default() });
+    let own = api::NodeBackupStatus {
+        node: 7,
+        site: "lviv".into(),
+        is_inactive: false,
+        backups: Some(stored::NodeBackups { report, ..Default::default() }),
+    };
+    let off_site = Some(stored::OffSiteBackups {
+        settings: Some(Default::default()),
+        report: Some(stored::BackupReport { failure, ..Default::default() }),
+        ..Default::default()
+    });
+    let status =
+        api::BackupStatus { is_enabled: true, nodes: vec![own], off_site, ..Default::default() };
+    let copies = DataCopies { automatic: Ok(Box::new(status)), audit: Ok(Vec::new()), ..copies() };
+    let session = opened(APPEARANCE, (200, 50), copies);
+    for (row, expected) in [("lviv-7", "● verified"), ("off-site", "▲ failed")] {
+        assert!(session.line_containing(row).contains(expected), "{row}: {}", session.text());
+    }
+    assert!(!session.text().contains("none in 31 days"), "{}", session.text());
 }
 
 #[test]

@@ -1,5 +1,6 @@
 //! JSON types shared by `-o json` and the HTTP API, and human-readable labels.
 
+pub mod backups;
 pub mod counters;
 pub mod incident;
 pub mod ivr;

@@ -4,6 +4,7 @@ use proto::api::v1 as api;
 use schemars::JsonSchema;
 use serde::Serialize;
 
+use super::backups::BackupProblem;
 use super::labels::word;
 use super::rebalancing::rounded;
 
@@ -26,6 +27,8 @@ pub struct Resilience {
     pub incomplete: bool,
     /// The gateways that count as working although their heartbeats are overdue, as `PRINCIPAL@SITE`.
     pub overdue_gateways: Vec<String>,
+    /// The problems of the backups, which the loss of all sites would expose.
+    pub backup_weaknesses: Vec<BackupProblem>,
 }
 
 /// The predicted effect of one failure.
@@ -135,6 +138,7 @@ impl From<&api::GetResilienceResponse> for Resilience {
             peak_service_level: response.peak_service_level.map(rounded),
             incomplete: response.incomplete,
             overdue_gateways: response.overdue_gateways.clone(),
+            backup_weaknesses: response.backup_weaknesses.iter().map(Into::into).collect(),
         }
     }
 }

@@ -8,7 +8,7 @@ use toml::{Table, Value};
 
 use crate::ObjectEntry;
 use crate::object_entry::{WEEKDAYS, with_defaults};
-use crate::reconcile::{Object, ObjectKind};
+use crate::reconcile::Object;
 
 /// The tables that get a section of their own. All others are inline.
 const SECTIONS: [&str; 6] =
@@ -24,8 +24,7 @@ pub fn export<'a>(objects: impl IntoIterator<Item = &'a Whole>) -> String {
     objects.sort_by(|a, b| a.0.cmp(&b.0));
     let mut text = String::new();
     for (Object { kind, .. }, object) in objects {
-        let is_repeated = kind != ObjectKind::Settings;
-        write_section(&mut text, kind.keyword(), is_repeated, &minimal_entry(object));
+        write_section(&mut text, kind.keyword(), !kind.is_single(), &minimal_entry(object));
     }
     text.trim_start().to_owned()
 }

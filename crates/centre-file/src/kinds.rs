@@ -39,6 +39,7 @@ macro_rules! kinds {
         messages: $one:literal $plural:literal $removed:literal,
         $(editable: $editable:ident,)?
         $(feature: $feature:path,)?
+        $(single: $single:literal,)?
     })+) => {
         /// The declarative configuration of a contact centre, as written in `centre.toml`.
         #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -49,6 +50,7 @@ macro_rules! kinds {
             pub settings: Option<SettingsEntry>,
             $(
                 #[serde(default, rename = $keyword, skip_serializing_if = "Vec::is_empty")]
+                $(#[serde(with = $single)])?
                 pub $list: Vec<$entry>,
             )+
         }
@@ -138,6 +140,7 @@ macro_rules! kinds {
 // `editable`  Present if the web app can own the kind. A feature's other kinds are left alone by a
 //             file that has no entry of theirs.
 // `feature`   The kind's `FeatureKind`, unless it belongs to the routing core.
+// `single`    For a kind with at most one object: the serde module that writes it as a table.
 kinds! {
     Site = "site" {
         sites: crate::SiteEntry,
@@ -205,6 +208,12 @@ kinds! {
         messages: "apply-object-principal" "config-kind-principals" "apply-removed-principals",
         editable: Principal,
     }
+    Backup = "backup" {
+        backups: crate::backup::BackupEntry,
+        messages: "apply-object-backup" "config-kind-backups" "apply-removed-backups",
+        feature: crate::backup::KIND,
+        single: "crate::backup",
+    }
 }
 
 impl ObjectKind {
@@ -212,6 +221,11 @@ impl ObjectKind {
     pub(crate) fn with_keyword(keyword: &str) -> Self {
         let mut kinds = Self::LISTS.iter().map(|(kind, _)| *kind);
         kinds.find(|kind| kind.keyword() == keyword).expect("every kind of `acd` has a row")
+    }
+
+    /// Returns whether the file has one table of the kind, without an id, instead of a list.
+    pub(crate) fn is_single(self) -> bool {
+        matches!(self, Self::Settings | Self::Backup)
     }
 
     pub(crate) fn feature(self) -> Option<&'static FeatureKind> {

@@ -17,6 +17,7 @@
 //! file, or that apply edits from the web app. [`export`] writes a running centre as a file, and
 //! [`people`] reads agents and roles from CSV. The crate has no user interface.
 
+mod backup;
 mod calendar;
 mod channel;
 mod codes;

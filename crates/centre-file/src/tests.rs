@@ -269,6 +269,7 @@ fn commands_are_in_dependency_order() {
         .iter()
         .map(|object| match object {
             Object::Site(_) => "site",
+            Object::BackupSettings(_) => "backup",
             Object::ChannelConfig(_) => "channel",
             Object::Skill(_) => "skill",
             Object::Calendar(_) => "calendar",

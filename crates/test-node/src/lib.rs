@@ -5,6 +5,7 @@
 //! The tests of the command line and of the console share it.
 
 mod administration;
+mod automatic_backups;
 mod boards;
 mod channels;
 mod floor;
@@ -76,6 +77,8 @@ pub struct CannedReads {
     pub deleted_before_ms: Option<u64>,
     /// The island status. `None` emulates an older node without island support.
     pub island: Option<api::GetIslandResponse>,
+    /// The status of the automatic backups, apart from their destination.
+    pub backups: api::BackupStatus,
 }
 
 /// An injected fault.

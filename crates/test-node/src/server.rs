@@ -12,6 +12,7 @@ use acd::reply::Reply;
 use acd::text::Label;
 use acd::time::LogTime;
 use api::administration_server::AdministrationServer;
+use api::automatic_backups_server::AutomaticBackupsServer;
 use api::boards_server::BoardsServer;
 use api::channels_server::ChannelsServer;
 use api::identities_server::IdentitiesServer;
@@ -52,6 +53,7 @@ pub(super) fn serve(
         .tls_config(tls)
         .expect("an identity")
         .add_service(ReadsServer::new(service.clone()))
+        .add_service(AutomaticBackupsServer::new(service.clone()))
         .add_service(BoardsServer::new(service.clone()))
         .add_service(HealthServer::new(service.clone()))
         .add_service(IdentitiesServer::new(service.clone()))

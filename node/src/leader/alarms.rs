@@ -14,6 +14,7 @@
 //! a blocking thread.
 
 mod addresses;
+mod backups;
 mod campaigns;
 mod continuity;
 mod credentials;
@@ -22,6 +23,7 @@ mod gateways;
 mod intake;
 mod links;
 mod queues;
+mod recordings;
 mod rehearsals;
 mod rescues;
 mod restores;
@@ -47,6 +49,7 @@ use self::rules::{
     SERVICE_LEVEL_ALARM, ServiceCounts, SiteFacts, WebhookFacts, evaluate_rules,
 };
 use self::services::ServiceAlarms;
+use super::holders::HolderMonitor;
 use super::tasks::LeaderTasks;
 use crate::peers::CLOCK_ERROR_MAX_MS;
 use crate::raft::NodeId;
@@ -64,14 +67,17 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
         let (mut recovering, mut misplaced) = (BTreeMap::new(), BTreeMap::new());
         let (mut answering, mut failed_links) = (BTreeMap::new(), Default::default());
         let (mut gateways, mut services) = (GatewayMonitor::default(), ServiceAlarms::default());
+        let mut holders = HolderMonitor::default();
         loop {
             RT::sleep(CHECK_INTERVAL).await;
             if !self.is_unfenced() || !self.is_established_leader() {
+                holders = HolderMonitor::default();
                 (gateways, services) = Default::default();
                 (before, tracked, gone, recovering, misplaced, answering, failed_links) =
                     Default::default();
                 continue;
             }
+            self.assign_holders(&mut holders).await;
             let collected = self.collect_facts(&mut tracked, &mut gone).await;
             let Some((facts, active_alarms)) = collected else {
                 before = None;
@@ -86,7 +92,11 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
             now.extend(self.campaign_alarms());
             now.extend(intake::evaluate(self.state.view().centre()));
             now.extend(queues::evaluate(self.state.view().centre()));
+            let reports = self.holder_reports();
+            now.extend(recordings::evaluate(self.state.view().centre(), &reports));
             now.extend(self.restore_alarms(&old_node));
+            now.extend(self.backup_alarms());
+            self.assign_backup_uploader(&facts.nodes).await;
             now.extend(self.link_alarms(&mut failed_links, &active_alarms));
             self.record_gateway_health(&mut gateways).await;
             now.extend(services.evaluate(self.state.view().centre(), &active_alarms));

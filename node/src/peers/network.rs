@@ -21,6 +21,7 @@ use openraft::{OptionalSend, RaftNetworkFactory};
 use openraft_rt::{AsyncRuntime, Select2};
 use proto::api::v1::commands_client::CommandsClient;
 use proto::api::v1::islands_client::IslandsClient;
+use proto::peer::v1::backup_uploader_client::BackupUploaderClient;
 use proto::peer::v1::peer_client::PeerClient as Grpc;
 use proto::peer::v1::recording_holder_client::RecordingHolderClient;
 use storage::Snapshot;
@@ -228,6 +229,15 @@ impl<RT: AsyncRuntime> Peers<RT> {
     ) -> RecordingHolderClient<Channel<RT>> {
         RecordingHolderClient::with_origin(self.channels(node, member).bulk, origin())
             .max_decoding_message_size(MESSAGE_BYTES_MAX)
+    }
+
+    /// Returns a client for the peer that writes the off-site backups.
+    pub fn uploader_client(
+        &self,
+        node: NodeId,
+        member: &Member,
+    ) -> BackupUploaderClient<Channel<RT>> {
+        BackupUploaderClient::with_origin(self.channels(node, member).bulk, origin())
     }
 
     /// Returns the pacer for background transfers to a peer.

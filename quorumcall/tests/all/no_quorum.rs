@@ -71,6 +71,7 @@ const READS: &[(&str, Expected)] = &[
     ("dnc check +380441234567", Advice),
     ("diff -f DIR/centre.toml", Advice),
     ("report export DIR/partitions", Advice),
+    ("snapshot test", Advice),
     ("webhook lookup-secret", Advice),
     ("queue list", Success),
     ("queue list --linearizable", Advice),

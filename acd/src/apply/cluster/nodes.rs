@@ -49,6 +49,7 @@ impl Centre {
         }
         self.on_node_lost(node);
         self.nodes.remove(&node);
+        self.forget_node_backups(node);
         self.members_revision.0 += 1;
         self.events.push(Event::NodeRemoved { node });
         Ok(Reply::Done)

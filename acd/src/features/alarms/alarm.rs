@@ -121,6 +121,38 @@ texts! {
     drill_overdue(site) = "site {site} is overdue for a failover drill";
     /// Alarm text for a campaign whose calls the carrier of a site rejects.
     campaign_suspended(campaign, site) = "campaign {campaign} is suspended at {site}: the carrier rejects its calls";
+    /// Alarm text for a node that has not finished its first backup.
+    backup_missing(node, site) = "node {node} at {site} has no backup yet";
+    /// Alarm text for a node that has missed two backups.
+    backup_old(node, site) = "the newest backup on node {node} at {site} is over a day old";
+    /// Alarm text for a node whose disk has no room for a backup.
+    backup_skipped(node, site) = "node {node} at {site} skips backups because its disk is nearly full";
+    /// Alarm text for a node whose latest backup failed.
+    backup_failed(node, site) = "the latest backup on node {node} at {site} failed";
+    /// Alarm text for a node whose backup failed its restore check.
+    backup_unrestorable(node, site) = "the backup on node {node} at {site} could not be restored";
+    /// Alarm text for a node whose list of erasures, objections and revocations is outdated.
+    backup_list_stale(node, site) = "a restore from node {node} at {site} would undo recent erasures, objections or revocations";
+    /// Alarm text for an off-site destination that has not received its first backup.
+    off_site_missing() = "the off-site destination has no backup yet";
+    /// Alarm text for an off-site destination that has missed two backups.
+    off_site_old() = "the newest off-site backup is over a day old";
+    /// Alarm text for an off-site directory without room for a backup.
+    off_site_skipped() = "off-site backups are skipped because the destination is nearly full";
+    /// Alarm text for a failed upload.
+    off_site_failed() = "the latest off-site backup failed";
+    /// Alarm text for an off-site backup that failed its restore check.
+    off_site_unrestorable() = "the off-site backup could not be restored";
+    /// Alarm text for an outdated off-site list of erasures, objections and revocations.
+    off_site_list_stale() = "a restore from the off-site backup would undo recent erasures, objections or revocations";
+    /// Alarm text for a centre that would not survive the loss of one machine.
+    backup_one_machine() = "all backups are on one machine";
+    /// Alarm text for a cluster whose CA key is kept offline, so that it has no recovery key.
+    backup_no_key() = "no backups are taken because no node has the CA key";
+    /// Alarm text for overdue restore checks.
+    backup_unchecked() = "no backup has been test-restored for over a week";
+    /// Alarm text for a recovery key that may exist only inside the cluster.
+    recovery_key_unconfirmed() = "no copy of the recovery key is confirmed";
     /// Alarm text for outbound work that a restore holds back.
     restore_held() = "callbacks or replies from the restored backup are waiting for an operator";
     /// Alarm text for the last days in which a restore suspends the retention of recordings.
@@ -141,6 +173,10 @@ texts! {
     files_lost(node, site) = "node {node} at {site} reports that some contacts' files are lost on all nodes";
     /// Alarm text for a holder whose volume is full, or forecast to be full soon.
     recordings_filling(node, site) = "the recordings volume of node {node} at {site} is full or will be within days";
+    /// Alarm text for a removal that cannot finish, because no other holder can get the node's recordings.
+    recordings_last_copy(node, site) = "the removal of node {node} at {site} waits, because it may have the last copy of recordings";
+    /// Alarm text for recordings that cannot be copied to or from the off-site destination.
+    recordings_backup_failed(node, site) = "node {node} at {site} cannot back up or restore recordings off-site";
     /// Alarm text for a node whose disk is nearly full.
     disk_full(node, site, percent) = "the disk of node {node} at {site} is over {percent} % full";
     /// Alarm text for a node whose disk was rolled back and lacks log entries that the node had
@@ -217,6 +253,8 @@ texts! {
     inbox_rule_queue(inbox, queue) = "inbox {inbox} uses its own queue, because queue {queue} of a rule is missing or rejects the mail";
     /// A mailbox's rule names a skill that cannot be required.
     inbox_rule_skill(inbox, skill) = "inbox {inbox} uses its own queue, because skill {skill} of a rule is missing or cannot be required";
+    /// A messenger's messages name a queue that cannot take them.
+    inbox_rerouted(inbox, queue) = "inbox {inbox} uses another queue, because queue {queue} is missing or does not take messages";
     /// A new mailbox has unread mail whose import nobody has accepted or declined.
     inbox_import_offered(inbox) = "inbox {inbox} has unread mail from before it was added: import or skip it";
     /// A webhook's rejected events await a replay.

@@ -45,6 +45,7 @@ pub(crate) use self::aliases::has_aliases;
 pub use self::aliases::validate_aliases;
 pub use self::command::{ChannelCommand, ChannelId, SealedSecret};
 pub use self::mail_rules::{MailRouting, validate_mail_rules};
+pub(crate) use self::validation::require;
 pub use self::validation::{dialled_digits, secret_scope, validate_channel, validate_identity_key};
 
 /// A channel with its revision and secret.

@@ -64,7 +64,7 @@ pub(super) fn contact_type(config: &ChannelConfig) -> Channel {
     }
 }
 
-pub(super) fn require(is_valid: bool, what: &'static str) -> Result<(), Rejection> {
+pub(crate) fn require(is_valid: bool, what: &'static str) -> Result<(), Rejection> {
     if is_valid { Ok(()) } else { Err(Rejection::InvalidConfig { what }) }
 }
 

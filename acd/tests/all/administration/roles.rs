@@ -58,9 +58,11 @@ use acd::command::{Command, Command as C, Submission};
 use acd::features::announcements::{
     AnnouncementCommand as N, AnnouncementId, AnnouncementText, Audience,
 };
+use acd::features::backups::BackupCommand as Bk;
 use acd::features::campaigns::CampaignCommand as Cp;
 use acd::features::conversations::ConversationCommand as Cv;
 use acd::features::do_not_call::DoNotCallCommand as Dn;
+use acd::features::holders::HolderCommand as Ho;
 use acd::features::incidents::IncidentCommand as X;
 use acd::features::prompts::{PromptCallStatus, PromptCommand as P};
 use acd::features::quality::QualityCommand as Q;
@@ -125,6 +127,16 @@ table! {
         text: AnnouncementText::new("Hello").ok(), duration: Millis::hours(1),
     } => [Supervisor];
     C::Announcement(N::Withdraw { .. }) => N::Withdraw { id: announcement() } => [Supervisor];
+    // Automatic backups.
+    C::Backup(Bk::Start) => Bk::Start => [Operator, Admin];
+    C::Backup(Bk::DeleteDestination { .. }) => Bk::DeleteDestination { expected: None } => [Admin];
+    C::Backup(Bk::SetSecret { .. }) => crate::features::backups::set_secret(Revision(1)) => [Admin];
+    C::Backup(Bk::ExportKey { .. }) => Bk::ExportKey { fingerprint: label("A") } => [Admin];
+    C::Backup(Bk::ConfirmKey { .. }) => Bk::ConfirmKey { fingerprint: label("A") } => [Admin];
+    C::Backup(_) => Bk::AssignUploader { node: NODE } => [Node];
+    // Holders of recordings.
+    C::Holder(Ho::Abandon { .. }) => Ho::Abandon { node: NODE } => [Admin];
+    C::Holder(_) => Ho::Assign { holders: Vec::new() } => [Node];
     // Channels and self-service credentials.
     C::Channel(ChannelCommand::Delete { .. }) => channels::delete("mail") => [Admin];
     C::Channel(_) => channels::set_secret("mail", Revision(1)) => [Admin];
@@ -193,6 +205,8 @@ table! {
         Cv::Block { contact: contact("c1"), whole_sender: false } => [Supervisor];
     C::Conversation(Cv::ReportDisconnection { .. }) =>
         Cv::ReportDisconnection { inbox: conversations::inbox(), threads: vec![] } => [Ingress, Gateway];
+    C::Conversation(Cv::RecordSentFiles { .. }) =>
+        Cv::RecordSentFiles { files: vec![], erasure: 0, is_last: true } => [Node];
     C::Conversation(Cv::OfferImport { .. }) =>
         Cv::OfferImport { inbox: conversations::inbox(), unread: 1 } => [Ingress, Gateway];
     C::Conversation(Cv::DecideImport { .. }) =>

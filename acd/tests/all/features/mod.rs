@@ -2,6 +2,7 @@
 
 mod announcements;
 mod assertions;
+pub mod backups;
 mod call_controls;
 pub mod campaigns;
 pub mod channels;

@@ -315,6 +315,7 @@ impl Model {
                 unreachable!("the model has no reviews")
             }
             Object::Flow(_) => unreachable!("the model has no IVR"),
+            Object::BackupSettings(_) => unreachable!("the model has no backups"),
             Object::Queue(queue) => {
                 let WholeQueue { config, callbacks, recording, card: screen_pop, options, .. } =
                     *queue;

@@ -142,6 +142,9 @@ pub(crate) fn note(model: &Model) -> RichText {
     if response.incomplete {
         return rich(Tone::Warning.flag(tr!("console-resilience-incomplete")), Tone::Warning);
     }
+    if let Some(problem) = response.backup_weaknesses.iter().find(|it| it.is_alarm) {
+        return rich(Tone::Warning.flag(&i18n::backups::describe_problem(problem)), Tone::Warning);
+    }
     let now = level_text(response.service_level);
     let text = match response.peak_from_ms {
         Some(from_ms) => {

@@ -6,6 +6,7 @@
 //! [`SessionSection`](crate::SessionSection) for what the feature adds to agents' sessions.
 
 mod announcements;
+pub(crate) mod automatic_backups;
 mod campaigns;
 mod channels;
 mod contact_updates;
@@ -61,6 +62,7 @@ macro_rules! features {
 
 features!(
     announcements(Announcement),
+    automatic_backups(Backup),
     campaigns(Campaign),
     channels(Channel),
     drills(Drill),
@@ -69,6 +71,7 @@ features!(
     phone_pins(PhonePin),
     prompts(Prompt),
     quality(Quality),
+    recordings(Holder),
     restores(Restore),
     services(ServiceHealth),
     workforce(Workforce)

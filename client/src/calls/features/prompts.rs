@@ -119,8 +119,12 @@ impl Client {
 
     /// Returns a client that gives one node enough time to transfer `bytes` over a slow link.
     pub(super) fn for_transfer(&self, bytes: u64) -> Self {
-        let deadline = self.deadline + Duration::from_secs(bytes / TRANSFER_RATE_MIN);
-        Self { splits_deadline: false, ..self.clone() }.with_deadline(deadline)
+        self.for_slow_call(Duration::from_secs(bytes / TRANSFER_RATE_MIN))
+    }
+
+    /// Returns a client that gives one node the whole deadline, and `extra` time.
+    pub(super) fn for_slow_call(&self, extra: Duration) -> Self {
+        Self { splits_deadline: false, ..self.clone() }.with_deadline(self.deadline + extra)
     }
 }
 

@@ -28,10 +28,10 @@ pub enum Owner {
 }
 
 impl ObjectKind {
-    /// Returns whether the web app has an editor for the kind. Channels have no owner, because only
-    /// the web app takes their secrets.
+    /// Returns whether the web app has an editor for the kind. Channels and the backup destination
+    /// have no owner, because the file cannot hold their secrets.
     pub fn has_web_editor(self) -> bool {
-        self == Self::Channel || self.editable().is_some()
+        matches!(self, Self::Channel | Self::Backup) || self.editable().is_some()
     }
 
     /// Returns the kind if the web app can own it, or `None` for sites and settings.

@@ -42,8 +42,8 @@ pub enum PlanError {
 impl Plan {
     /// Plans the changes that `caller` must send. With `prune`, objects that are not in the file
     /// are removed. The kinds that the web app owns are left alone, and the file may refer to their
-    /// running objects. So are channels, score cards and quality policies, if the file has none of
-    /// the kind.
+    /// running objects. So are channels, score cards, quality policies and the backup destination,
+    /// if the file has none of the kind.
     ///
     /// # Errors
     ///

@@ -5,6 +5,7 @@
 //! reset, to find the next one.
 
 use acd::config::Object as Whole;
+use acd::features::backups::DESTINATION_ID;
 use acd::time::LogTime;
 use i18n::{format_rejection, localise_or_quote, reword_parser_error, tr};
 use serde_json::{Value, json};
@@ -61,7 +62,7 @@ impl Validator<'_> {
     fn reset_field(&self, object: &mut Object, entry: &mut Entry, field: &str) -> Option<()> {
         let (name, key) = field.split_once('.').unwrap_or((field, ""));
         let valid = match name {
-            "card_url" | "lookup_url" | "roles" | "step" => return None,
+            "card_url" | "destination" | "lookup_url" | "roles" | "step" => return None,
             "chat" | "mailbox" | "phone" | "telegram" | "queue"
                 if object.kind == ObjectKind::Channel =>
             {
@@ -87,6 +88,7 @@ impl Validator<'_> {
     fn check(&self, object: &Object, entry: &Entry) -> Result<Whole, EntryError> {
         let required: &[&str] = match object.kind {
             ObjectKind::Agent => &["id", "name", "home_site"],
+            ObjectKind::Backup => &["destination"],
             ObjectKind::Channel => &["id", "name", "queue"],
             ObjectKind::Principal => &["id", "roles"],
             _ => &["id", "name"],
@@ -96,7 +98,11 @@ impl Validator<'_> {
         if let Some(field) = required.iter().find(is_missing) {
             return Err(EntryError::new(object, Some(field), tr!("config-value-required")));
         }
-        if entry["id"] != object.id {
+        let is_same_id = match object.kind {
+            ObjectKind::Backup => object.id == DESTINATION_ID,
+            _ => entry["id"] == object.id,
+        };
+        if !is_same_id {
             return Err(EntryError::new(object, Some("id"), tr!("config-id-mismatch")));
         }
         let entry = Value::Object(entry.clone());
@@ -115,7 +121,8 @@ impl Validator<'_> {
     }
 
     fn convert(&self, kind: ObjectKind, entry: &Value) -> Result<Whole, Fault> {
-        let file: CentreFile = serde_json::from_value(json!({ kind.keyword(): [entry] }))
+        let entries = if kind.is_single() { json!(entry) } else { json!([entry]) };
+        let file: CentreFile = serde_json::from_value(json!({ kind.keyword(): entries }))
             .map_err(|error| Fault::Syntax(reword_parser_error(&error.to_string())))?;
         let objects = crate::plan::objects(&file, self.now, self.defined, &[]);
         // A queue with references is listed twice, and is complete the second time.
@@ -143,6 +150,8 @@ impl Validator<'_> {
         }
         match fault {
             _ if !path.is_empty() => Some(path.join(".")),
+            // The only field that cannot be removed.
+            _ if kind == ObjectKind::Backup => Some("destination".into()),
             Fault::Invalid(CentreFileError::UnknownReference { kind: "queue", .. }) => {
                 Some("queue".into())
             }

@@ -75,10 +75,13 @@ impl Fixture {
             .centre
             .quality_policies()
             .map(|it| (QualityPolicy { revision: 0, ..it.clone() }.into(), Revision(it.revision)));
+        let backup = self.centre.off_site_backups();
+        let backup = backup.map(|it| (it.settings.clone().unwrap().into(), Revision(it.revision)));
         let objects = self
             .centre
             .configuration()
             .wholes()
+            .chain(backup)
             .chain(flows)
             .chain(cards)
             .chain(policies)

@@ -1,5 +1,6 @@
 //! Tests that run file-defined contact centres on the real state machine.
 
+mod backup;
 mod edits;
 mod export;
 mod fixture;

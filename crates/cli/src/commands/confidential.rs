@@ -19,6 +19,7 @@ impl Command {
             | Self::Identity(IdentityVerb::Invite(_) | IdentityVerb::Key(KeyVerb::Add(_)))
             | Self::Webhook(WebhookVerb::Add(_) | WebhookVerb::LookupSecret) => true,
             Self::Snapshot(SnapshotVerb::Save(args)) => files::is_stdout(&args.file),
+            Self::Snapshot(SnapshotVerb::Automatic(verb)) => verb.prints_key(),
             _ => false,
         }
     }

@@ -116,7 +116,10 @@ impl ResilienceReport {
 }
 
 /// Lists each weakness once, with the first failure that exposes it.
-fn weaknesses(failures: &[&api::FailureAssessment]) -> Option<Table<3>> {
+fn weaknesses(
+    failures: &[&api::FailureAssessment],
+    backups: &[api::BackupProblem],
+) -> Option<Table<3>> {
     let mut table =
         Table::new([whole("FAILURE"), whole("WEAKNESS").wrappable(), whole("REMEDY").wrappable()]);
     let mut listed = BTreeSet::new();
@@ -135,7 +138,14 @@ fn weaknesses(failures: &[&api::FailureAssessment]) -> Option<Table<3>> {
             table.row([scenario(failure), tr!("resilience-more-weaknesses", count), String::new()]);
         }
     }
-    (!listed.is_empty()).then_some(table)
+    for problem in backups {
+        table.row([
+            tr!("resilience-failure-all-sites").to_owned(),
+            i18n::backups::describe_problem(problem),
+            i18n::backups::describe_remedy(problem),
+        ]);
+    }
+    (!listed.is_empty() || !backups.is_empty()).then_some(table)
 }
 
 impl Printable for ResilienceReport {
@@ -158,7 +168,8 @@ impl Printable for ResilienceReport {
         });
         lines.extend(incomplete_warning(response.incomplete).map(str::to_owned));
         lines.extend(describe_overdue_gateways(&response.overdue_gateways));
-        let weaknesses = weaknesses(&failures).map(|table| table.text("") + "\n");
+        let weaknesses = weaknesses(&failures, &response.backup_weaknesses);
+        let weaknesses = weaknesses.map(|table| table.text("") + "\n");
         format!(
             "{}\n{}{}\n\n{}",
             self.matrix(&failures).text(""),

@@ -68,6 +68,7 @@ pub(super) async fn set_up(
             settings: history.map_or("", |_| HOLDER_SETTINGS).to_owned(),
         };
         let cluster = LocalCluster::bootstrap(daemon, &path, &plan)?;
+        cluster.install_ca_key()?;
         let badges = ClientIdentities::issue(&cluster, call.is_some())?;
         Ok::<_, FloorError>((cluster, badges))
     });

@@ -137,6 +137,15 @@ impl LocalCluster {
         Ok(cluster)
     }
 
+    /// Gives every node the CA key, without which nodes take no backups.
+    pub fn install_ca_key(&self) -> Result<(), LocalError> {
+        self.nodes().try_for_each(|node| {
+            let path = self.data_dir(node).join("authority.pem");
+            let copied = fs::copy(self.dir.join("cluster/ca.pem"), &path);
+            copied.map(drop).map_err(|error| LocalError::File { path: display_path(&path), error })
+        })
+    }
+
     pub fn nodes(&self) -> std::ops::RangeInclusive<u64> {
         1..=self.endpoints.len() as u64
     }

@@ -10,6 +10,7 @@
 //! Reflection, health checks and per-method metrics follow from the `.proto` file.
 
 mod announcements;
+mod automatic_backups;
 mod campaigns;
 mod channels;
 mod contact_updates;
@@ -23,7 +24,7 @@ mod outbound;
 mod phone_pins;
 mod prompts;
 mod quality;
-mod recordings;
+pub(super) mod recordings;
 mod restores;
 mod scripts;
 mod services;
@@ -73,6 +74,7 @@ macro_rules! features {
 
 features!(
     announcements,
+    automatic_backups,
     campaigns,
     channels,
     contact_updates,

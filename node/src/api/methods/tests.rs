@@ -136,6 +136,7 @@ fn read_only_methods_belong_to_read_only_services() {
         "grpc.health.v1.Health",
         "grpc.reflection.v1.ServerReflection",
         "quorumcall.api.v1.Announcements",
+        "quorumcall.api.v1.AutomaticBackups",
         "quorumcall.api.v1.Boards",
         "quorumcall.api.v1.Campaigns",
         "quorumcall.api.v1.Channels",
@@ -197,6 +198,7 @@ fn api_keys_only_read_enqueue_watch_announce_and_configure() {
     services.dedup();
     let expected = [
         "Announcements",
+        "AutomaticBackups",
         "Campaigns",
         "Channels",
         "ContactUpdates",

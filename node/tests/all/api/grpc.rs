@@ -16,11 +16,12 @@ use tonic::Code;
 use super::centre::*;
 use crate::common::*;
 
-const SERVICES: [&str; 41] = [
+const SERVICES: [&str; 43] = [
     "grpc.health.v1.Health",
     "grpc.reflection.v1.ServerReflection",
     "quorumcall.api.v1.Administration",
     "quorumcall.api.v1.Announcements",
+    "quorumcall.api.v1.AutomaticBackups",
     "quorumcall.api.v1.Backups",
     "quorumcall.api.v1.Boards",
     "quorumcall.api.v1.Campaigns",
@@ -56,6 +57,7 @@ const SERVICES: [&str; 41] = [
     "quorumcall.api.v1.Watches",
     "quorumcall.api.v1.Work",
     "quorumcall.api.v1.Workforce",
+    "quorumcall.peer.v1.BackupUploader",
     "quorumcall.peer.v1.Peer",
     "quorumcall.peer.v1.RecordingHolder",
 ];

@@ -61,8 +61,11 @@ fn changed_defaults(level: u32) -> Vec<&'static str> {
         tr!("upgrade-change-island-mode"),
         tr!("upgrade-change-lookups"),
         tr!("upgrade-change-blocks"),
+        tr!("upgrade-change-fallback-queue"),
         tr!("upgrade-change-waiting-chats"),
         tr!("upgrade-change-agents-work"),
+        tr!("upgrade-change-backups"),
+        tr!("upgrade-change-recordings"),
     ]
 }
 

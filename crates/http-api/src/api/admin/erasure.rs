@@ -22,7 +22,7 @@ use crate::cluster::request_context::RequestContext;
 use crate::protocol::pagination::PAGE_SIZE_MAX;
 use crate::protocol::problem::{InputError, Problem};
 use crate::protocol::query::{Parameter, Query};
-use crate::protocol::responses::{Body, DONE, ok};
+use crate::protocol::responses::{Body, ok};
 use crate::routing::{Access, Change, Json, Route};
 use crate::views::{self, Time, decode_attributes, format_time};
 
@@ -89,6 +89,17 @@ struct ErasurePlan {
     linked_customers: Vec<String>,
     /// If the customer has no contacts: recent numbers that end with the same digits.
     similar: BTreeSet<String>,
+    /// When the automatic backups that hold the data will have expired. `null` if none is known.
+    backups_expire_at: Option<Time>,
+}
+
+/// A completed erasure.
+#[derive(Debug, Serialize, JsonSchema)]
+struct CompletedErasure {
+    /// Always `true`.
+    done: bool,
+    /// When the automatic backups that hold the data will have expired. `null` if none is known.
+    backups_expire_at: Option<Time>,
 }
 
 /// The customers erased so far.
@@ -158,7 +169,8 @@ pub(super) fn routes() -> Vec<Route> {
             .calls("Administration/EraseCustomer")
             .historical()
             .with_docs("eraseCustomer", "Erase a customer's data irreversibly", ADMIN_ROLES)
-            .with_body::<NewErasure>(),
+            .with_body::<NewErasure>()
+            .with_response::<CompletedErasure>(&[(200, "Success.")]),
     ]
 }
 
@@ -220,7 +232,14 @@ async fn preview(
         recordings_may_remain: may_hide_recordings(&context).await,
         linked_customers,
         similar,
+        backups_expire_at: backup_expiry(&context).await,
     }))
+}
+
+/// Returns the time by which today's automatic backups will have expired, if it is known.
+async fn backup_expiry(context: &RequestContext) -> Option<Time> {
+    let status = context.query(api::GetBackupStatusRequest::default()).await.ok()?;
+    format_time(status.expire_by_ms?)
 }
 
 async fn export(
@@ -267,7 +286,7 @@ async fn erase(
         async move { AdministrationClient::new(channel).erase_customer(request).await }
     };
     context.commit_with(&idempotency, send).await?;
-    Ok(ok(&DONE))
+    Ok(ok(&CompletedErasure { done: true, backups_expire_at: backup_expiry(&context).await }))
 }
 
 fn parse_customer(text: &str) -> Result<&str, Problem> {

@@ -203,10 +203,11 @@ impl<RT: AsyncRuntime> Workforce for WorkforceService<RT> {
         let topology = resilience::topology(&cluster.unwrap_or_default(), self.timing);
         let inventories = self.reads.data_inventories();
         let heartbeats = self.reads.node().own_vitals().service_reports.current();
-        let (_, (query, overdue_gateways)) =
+        let (_, (query, overdue_gateways, backup_weaknesses)) =
             self.reads.read_current_state(Viewer::Caller(&caller), |centre, _| {
                 let query = ResilienceQuery::new(request, centre, topology, inventories)?;
-                Ok((query, resilience::overdue_gateways(centre, &heartbeats)))
+                let overdue = resilience::overdue_gateways(centre, &heartbeats);
+                Ok((query, overdue, super::automatic_backups::problems(centre)))
             })?;
         let permit = if request.critical_only { &self.live_permit } else { &self.planning_permit };
         let answer = self.run(permit, message.map(|_| query), resilience::respond);
@@ -215,6 +216,7 @@ impl<RT: AsyncRuntime> Workforce for WorkforceService<RT> {
             freshness,
             incomplete,
             overdue_gateways,
+            backup_weaknesses,
             ..answer
         }))
     }

@@ -1,4 +1,4 @@
-//! The evidence in the audit log: drills, backups, recoveries and former objectives.
+//! The evidence in the audit log and the state: drills, backups, recoveries and former objectives.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -12,11 +12,12 @@ use serde::Serialize;
 
 use super::evidence::{Gaps, Objectives, PAGE_SIZE, PAGES_MAX};
 use super::skipped_drills::SkippedDrill;
+use crate::commands::snapshot::automatic::read_status_if_supported;
 use crate::connection::ClusterConnection;
 use crate::failure::Failure;
 use crate::options::ReadArgs;
 
-/// A backup that `snapshot save` or `snapshot check` verified.
+/// A backup that a node, `snapshot save` or `snapshot check` verified.
 #[derive(Clone, Debug, Serialize)]
 pub(super) struct VerifiedBackup {
     pub taken_ms: u64,
@@ -28,6 +29,14 @@ pub(super) struct VerifiedBackup {
     /// Whether the stored file was read back. A stream is verified only in transit.
     pub read_back: bool,
     pub has_ca_key: bool,
+}
+
+impl VerifiedBackup {
+    fn automatic(backup: stored::SavedBackup, verified_ms: u64) -> Self {
+        let stored::SavedBackup { taken_ms, index, node, .. } = backup;
+        let by = format!("node-{node}");
+        Self { taken_ms, verified_ms, by, index, read_back: true, has_ca_key: true }
+    }
 }
 
 /// A restore check that failed.
@@ -42,8 +51,10 @@ pub(super) struct FailedCheck {
 pub(super) struct ContinuityHistory {
     /// By id.
     pub drills: BTreeMap<u64, api::DrillReport>,
-    /// Oldest first.
+    /// The manual backups, and about two automatic ones a day.
     pub backups: Vec<VerifiedBackup>,
+    /// The current problems of the automatic backups.
+    pub backup_problems: Vec<api::BackupProblem>,
     /// The successful restore checks.
     pub restore_checks: Vec<VerifiedBackup>,
     /// Oldest first.
@@ -97,7 +108,28 @@ impl ContinuityHistory {
             let run = status.last?;
             Some(SkippedDrill { slot_ms: run.slot_ms, schedule: run.schedule, why: run.skipped? })
         }));
+        let request = api::GetBackupStatusRequest { linearizable, with_history: true };
+        history.add_automatic_backups(read_status_if_supported(connection, request)?);
         Ok(history)
+    }
+
+    pub fn add_automatic_backups(&mut self, status: api::BackupStatus) {
+        // The status's history omits backups and checks that closely follow another.
+        let reports = || client::backups::reports(&status);
+        let newest = reports().filter_map(|it| it.newest).max_by_key(|it| it.taken_ms);
+        let newest =
+            newest.filter(|new| status.history.iter().all(|it| it.taken_ms < new.taken_ms));
+        let backups = status.history.iter().copied().chain(newest);
+        self.backups.extend(backups.map(|it| VerifiedBackup::automatic(it, it.taken_ms)));
+        for check in status.checks.iter().chain(reports().flat_map(|it| &it.check)) {
+            let (at_ms, backup) = (check.at_ms, check.backup.unwrap_or_default());
+            match check.error.clone() {
+                Some(why) => self.failed_checks.push(FailedCheck { at_ms, why }),
+                None => self.restore_checks.push(VerifiedBackup::automatic(backup, at_ms)),
+            }
+        }
+        self.failed_checks.sort_by_key(|check| check.at_ms);
+        self.backup_problems = status.problems;
     }
 
     fn add(&mut self, entry: stored::AuditRecord) {

@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use acd::time::Millis;
 use i18n::resilience::{describe_remedy, describe_scenario, describe_weakness};
 use i18n::{localise_received, tr};
+use proto::api::v1::BackupProblem;
 use proto::api::v1::weakness::Kind;
 
 use super::affected::ContinuityOutcome;
@@ -47,6 +48,7 @@ pub(super) fn assess(report: &ContinuityReport, evidence: &Evidence) -> Vec<Risk
     risks.extend(cluster_risks(evidence));
     risks.extend(single_points(evidence));
     risks.extend(backup_risks(evidence));
+    risks.extend(evidence.history.backup_problems.iter().filter_map(automatic_backup_risk));
     risks.extend(report.sites.iter().flat_map(|site| site_risks(site, evidence)));
     risks.sort_by_key(|risk| !risk.critical);
     risks
@@ -199,6 +201,20 @@ fn backup_risks(evidence: &Evidence) -> Vec<Risk> {
             .then(|| Risk::warning("no-restore-check", tr!("continuity-risk-no-restore-check"))),
     ];
     risks.into_iter().flatten().collect()
+}
+
+fn automatic_backup_risk(problem: &BackupProblem) -> Option<Risk> {
+    let (what, remedy) =
+        (i18n::backups::describe_problem(problem), i18n::backups::describe_remedy(problem));
+    let text = tr!("continuity-risk-backup-weakness", what, remedy);
+    let risk = match problem.kind.as_str() {
+        // `backup_risks` reports these, and also counts manual backups and checks.
+        "backup-unchecked" => return None,
+        "backup-missing" if !problem.is_alarm => return None,
+        "backup-unrestorable" => Risk::critical("backup-weakness", text),
+        _ => Risk::warning("backup-weakness", text),
+    };
+    Some(risk.about(format!("{}:{}", problem.kind, problem.subject).trim_end_matches(':')))
 }
 
 fn site_risks(

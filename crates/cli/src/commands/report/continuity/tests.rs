@@ -472,3 +472,27 @@ fn every_language_renders_every_table() {
         assert!(html.contains(&format!("<html lang=\"{}\">", language.code())));
     }
 }
+
+#[test]
+fn automatic_backups_are_evidence() {
+    use acd::features::backups::{BackupReport, OffSiteBackups, RestoreCheck, SavedBackup};
+
+    let backup = |taken_ms| SavedBackup { taken_ms, node: 2, ..Default::default() };
+    let check = RestoreCheck { at_ms: NOW - DAY, backup: Some(backup(NOW - DAY)), error: None };
+    let report = Some(BackupReport { newest: Some(backup(NOW - 5)), ..Default::default() });
+    let (kind, subject) = ("backup-failed".into(), "1".into());
+    let mut evidence = evidence();
+    (evidence.history.backups, evidence.history.restore_checks) = Default::default();
+    evidence.history.add_automatic_backups(api::BackupStatus {
+        history: vec![backup(NOW - DAY)],
+        checks: vec![check],
+        off_site: Some(OffSiteBackups { report, ..Default::default() }),
+        problems: vec![api::BackupProblem { kind, subject, ..Default::default() }],
+        ..Default::default()
+    });
+    let report = ContinuityReport::new(&evidence, "auditor");
+    assert_eq!((report.backups.verified, report.backups.age_ms), (2, Some(5)));
+    let risks = risks::assess(&report, &evidence);
+    let risks: Vec<_> = risks.iter().map(|risk| (risk.kind, risk.subject.as_deref())).collect();
+    assert_eq!(risks, [("backup-weakness", Some("backup-failed:1"))]);
+}

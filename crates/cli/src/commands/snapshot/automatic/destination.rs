@@ -1,0 +1,140 @@
+//! `quorumcall snapshot test`, `secret` and `remove-destination`.
+
+use acd::features::backups::BackupCommand;
+use acd::ids::Revision;
+use acd::text::Label;
+use client::ClientError;
+use i18n::tr;
+use proto::api::v1 as api;
+use serde::Serialize;
+use tonic::Code;
+
+use super::read_status;
+use crate::change::consent::Confirmation;
+use crate::change::flow::{ChangeFlow, PlannedCommand, Proposal, SentCommand};
+use crate::change::plan::{Plan, PlanReport, format_outline};
+use crate::connection::ClusterConnection;
+use crate::failure::{CommandOutput, ErrorCode, Failure};
+use crate::options::Options;
+use crate::output::{Printable, print};
+use crate::text::sanitise;
+
+#[derive(Serialize)]
+struct PassedTest {
+    node: u64,
+}
+
+impl Printable for PassedTest {
+    fn table(&self) -> String {
+        tr!("backup-test-passed", node = self.node) + "\n"
+    }
+}
+
+pub(super) fn test(
+    connection: &ClusterConnection,
+    options: &Options,
+) -> Result<CommandOutput, Failure> {
+    let explain = |error: ClientError| match error {
+        ClientError::Failed { code: Code::FailedPrecondition, .. } => Failure {
+            code: ErrorCode::Precondition,
+            what: tr!("backup-test-failed").into(),
+            remedy: tr!("backup-test-failed-remedy").into(),
+            ..error.into()
+        },
+        error => error.into(),
+    };
+    let api::TestBackupDestinationResponse { node } = connection.request(|client| async move {
+        client.ask(api::TestBackupDestinationRequest {}).await.map_err(explain)
+    })?;
+    print(&PassedTest { node }, options.output).map(CommandOutput::from)
+}
+
+#[derive(Debug, Serialize)]
+struct DestinationPlan {
+    destination: String,
+    revision: u64,
+    #[serde(skip)]
+    action: &'static str,
+    #[serde(skip)]
+    consequence: &'static str,
+}
+
+impl DestinationPlan {
+    fn read(
+        connection: &ClusterConnection,
+        action: &'static str,
+        consequence: &'static str,
+    ) -> Result<Self, Failure> {
+        let off_site = read_status(connection, true)?.off_site.ok_or_else(|| {
+            let remedy = tr!("backup-test-failed-remedy").to_owned();
+            Failure::not_found(tr!("error-nothing-changed"), tr!("backup-no-destination"), remedy)
+        })?;
+        let destination = off_site.settings.unwrap_or_default().destination;
+        Ok(Self { destination, revision: off_site.revision, action, consequence })
+    }
+}
+
+impl Plan for DestinationPlan {
+    fn name(&self) -> String {
+        format!("{} {}", self.action, sanitise(&self.destination))
+    }
+
+    fn text(&self) -> String {
+        format!("{}\n{}", self.name(), format_outline(&[], &[self.consequence.into()]))
+    }
+
+    fn inspect_command(&self) -> String {
+        "quorumcall snapshot status".into()
+    }
+}
+
+pub(super) fn set_secret(
+    connection: &ClusterConnection,
+    flow: ChangeFlow<'_>,
+) -> Result<CommandOutput, Failure> {
+    let plan =
+        DestinationPlan::read(connection, tr!("backup-secret-plan"), tr!("backup-secret-effect"))?;
+    let proposal = Proposal {
+        text: plan.text(),
+        report: PlanReport::planned(plan),
+        failed_precondition: None,
+        // Entering the secret confirms the change.
+        confirmation: Confirmation::NotNeeded,
+        needs_reason: false,
+    };
+    flow.execute(proposal, |report, reason, terminal| {
+        // An argument would stay in the shell's history.
+        let question = tr!("backup-secret-prompt");
+        let entered = match terminal.is_attended() {
+            true => terminal.prompt_secret(question),
+            false => terminal.prompt("", question),
+        };
+        let secret = entered.map_err(|error| {
+            let (what, remedy) = (tr!("error-nothing-changed"), tr!("remedy-run-again"));
+            Failure::new(ErrorCode::Interrupted, what, error.to_string(), remedy)
+        })?;
+        let (secret, revision) = (secret.trim(), report.plan.revision);
+        let reason = reason.as_ref().map(Label::as_str);
+        let sent = SentCommand::send_with(connection, |client, request| async move {
+            client.set_backup_secret(revision, secret, request, reason).await
+        })?;
+        report.outcome = sent.outcome();
+        Ok(sent.failure(&report.plan))
+    })
+}
+
+pub(super) fn remove(
+    connection: &ClusterConnection,
+    flow: ChangeFlow<'_>,
+) -> Result<CommandOutput, Failure> {
+    let plan =
+        DestinationPlan::read(connection, tr!("backup-remove-plan"), tr!("backup-remove-effect"))?;
+    let change = PlannedCommand {
+        failed_precondition: None,
+        confirmation: Confirmation::YesOrNo(tr!("backup-remove-confirm").into()),
+        needs_reason: false,
+        command: BackupCommand::DeleteDestination { expected: Some(Revision(plan.revision)) }
+            .into(),
+    };
+    flow.send(connection, plan, change)
+}
