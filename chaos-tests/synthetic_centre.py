@@ -254,7 +254,7 @@ class Centre:
         )
 
     def back_up(self) -> None:
-        self.run(f"snapshot now --timeout {TIMEOUT_S}s")
+        self.run(f"snapshot now --wait {TIMEOUT_S}s")
 
     def node_peak_mib(self) -> int:
         return proc_field(self.processes[0].pid, "status", "VmHWM") >> 10

@@ -87,12 +87,14 @@ class Pod:
         run(f"find {path} -type d -exec chmod g+s {{}} +")
         return path
 
-    def _resolve(self, variable: Json, secrets: dict[str, Json]) -> str:
+    def _resolve(self, variable: Json, secrets: dict[str, Json]) -> str | None:
         match variable.get("valueFrom"):
             case None:
                 return expand(variable.get("value", ""), self._environment)
             case {"fieldRef": {"fieldPath": "metadata.name"}}:
                 return self.name
+            case {"secretKeyRef": {"name": name, "key": key, "optional": True}} if key not in secrets[name]["data"]:
+                return None
             case {"secretKeyRef": {"name": name, "key": key}}:
                 return base64.b64decode(secrets[name]["data"][key]).decode()
         raise AssertionError(f"unsupported variable: {variable}")
@@ -105,7 +107,8 @@ class Pod:
 
     def start(self, secrets: dict[str, Json], claims: dict[str, Json]) -> None:
         for variable in self.container["env"]:
-            self._environment[variable["name"]] = self._resolve(variable, secrets)
+            if (value := self._resolve(variable, secrets)) is not None:
+                self._environment[variable["name"]] = value
         root = self._image.root
         mounts = [(Path(path), path, "rw") for path in ("/proc", "/dev/null", "/dev/urandom", "/etc/hosts")]
         for mount in self.container["volumeMounts"]:

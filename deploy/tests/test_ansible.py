@@ -61,7 +61,7 @@ class PlaybookTest(unittest.TestCase):
         output = result.stdout + result.stderr
         self.assertEqual(result.returncode, 2 if error else 0, output[-6000:])
         self.assertIn(error, output)
-        self.assertNotIn("PRIVATE KEY", output)
+        self.assertNotRegex(output, "PRIVATE KEY|QCRK-")
         return sum(map(int, re.findall(r"changed=(\d+)", output)))
 
     def pids(self) -> list[str]:
@@ -127,3 +127,22 @@ class PlaybookTest(unittest.TestCase):
         acknowledged = traffic.stop()
         self.assertEqual(acknowledged - operator.contacts(), set())
         step(f"all {len(acknowledged)} acknowledged contacts are queued")
+
+        step("all hosts and the identity are lost, and one node's automatic backups restore the cluster")
+        (self.directory / "key").write_text(operator.run("snapshot key"))
+        operator.run("snapshot now")
+        kyiv.run("systemctl stop quorumcall-node; mv /var/lib/quorumcall/backups /mnt/")
+        kyiv.run("find /var/lib/quorumcall -mindepth 1 -delete")
+        self.variables.update(
+            package=str(self.directory / "rebuilt.deb"),
+            restore_host=kyiv.name,
+            restore_source="/mnt/backups",
+            recovery_key_file=str(self.directory / "key"),
+        )
+        self.play(f"--limit {kyiv.name}", error="the cluster exists")
+        for machine in (lviv, dnipro):
+            machine.run("systemctl stop quorumcall-node; find /var/lib/quorumcall -mindepth 1 -delete")
+        operator.identity.unlink()
+        self.play()
+        self.assertEqual(operator.voters().keys(), voters.keys())
+        self.assertEqual(acknowledged - operator.contacts(), set())

@@ -33,6 +33,7 @@ DOMAIN = "quorumcall.svc.cluster.local"
 KYIV = "kyiv-node-0.nodes.example:7400"
 LVIV = f"lviv-node-0.lviv-node.{DOMAIN}:7400"
 DNIPRO = "dnipro-node-0.nodes.example:7400"
+SHARE = "/mnt/backups"
 
 
 def wait_for_rollout(*workloads: str) -> None:
@@ -69,8 +70,16 @@ class SitesTest(unittest.TestCase):
             "peers": [KYIV, LVIV, DNIPRO],
             "profile": "wan",
             "bootstrap": {"clusterName": CLUSTER_NAME},
-            "node": {"domain": "nodes.example", "minReadySeconds": 0, "disruptionBudget": {"scope": "none"}},
+            "node": {
+                "domain": "nodes.example",
+                "minReadySeconds": 0,
+                "disruptionBudget": {"scope": "none"},
+                "extraVolumes": [{"name": "share", "persistentVolumeClaim": {"claimName": "share"}}],
+                "extraVolumeMounts": [{"name": "share", "mountPath": SHARE}],
+            },
         }
+        claim = {"accessModes": ["ReadWriteMany"], "resources": {"requests": {"storage": "1Gi"}}}
+        self.api.request("POST", "persistentvolumeclaims", {"metadata": {"name": "share"}, "spec": claim})
         until = time.strftime("%FT%TZ", time.gmtime(time.time() + 3600))
         deploy("lviv", values, "--set node.domain=")
         deploy("dnipro", values, "--set node.disruptionBudget.scope=namespace")
@@ -160,7 +169,7 @@ class SitesTest(unittest.TestCase):
                 self.assertTrue(line.startswith("{") and json.loads(line), f"{pod.name}: {line}")
 
     def test_backup_restore_and_scaling(self) -> None:
-        step("back up, and check the backup")
+        step("the CronJobs back up to S3, and check the backup")
         storage = object_storage.start()
         self.addCleanup(storage.wait)
         self.addCleanup(storage.kill)
@@ -172,13 +181,18 @@ class SitesTest(unittest.TestCase):
             "AWS_SECRET_ACCESS_KEY": object_storage.SECRET_KEY,
         }
         self.api.create_secret("lviv-backup", secret)
-        url = "s3://backups/quorumcall"
-        deploy("lviv", {"backup": {"enabled": True, "url": url, "endpoint": object_storage.ENDPOINT}})
+        deploy("lviv", {"backup": {"enabled": True, "url": "s3://backups/daily", "endpoint": object_storage.ENDPOINT}})
         for job in ("backup", "restore-check"):
             run(f"kubectl create job {job} --from cronjob/lviv-{job}")
             wait_for_job(job)
         report = json.loads(self.operator.run("report continuity -o json"))
         self.assertTrue(report["backups"]["last_restore_check"])
+
+        step("the nodes back up to their volumes, and to a mounted directory")
+        (self.directory / "centre.toml").write_text(f'{CENTRE.read_text()}\n[backup]\ndestination = "{SHARE}"\n')
+        self.operator.run("apply --yes --reason test -f", self.directory / "centre.toml")
+        self.operator.run("snapshot now")
+        self.api.create_secret("recovery", {"passphrase": self.operator.run("snapshot key")})
 
         step("lose all disks, and restore")
         deploy("kyiv", {"bootstrap": {"until": ""}})
@@ -186,7 +200,7 @@ class SitesTest(unittest.TestCase):
         for site in SITES:
             run(f"kubectl delete secret/{site}-join-token pvc/data-{site}-node-0 pod/{site}-node-0")
         wait_for("a pod on an empty volume", lambda: (pod := self.kubelet.pods.get("lviv-node-0")) and pod.process)
-        deploy("lviv", {}, f"--set restore.url={url}")
+        deploy("lviv", {}, f"--set restore.url={SHARE},backup.secret=recovery")
         wait_for_job("lviv-restore")
         deploy("lviv", {}, "--set restore.url=")
         wait_for_rollout("statefulset/lviv-node")

@@ -193,5 +193,5 @@ restore:
   # `node.extraVolumeMounts`. Uses the nodes' service account, and `secret`, `region`, `endpoint`, `env` and `resources` of `backup`.
   # The Secret's `passphrase` is the recovery key, or the passphrase of a CronJob's backup.
   url: ""
-  # Further options of `quorumcall snapshot restore`.
+  # Further options of `quorumcall snapshot restore`, such as --erased=/dev/null.
   args: []

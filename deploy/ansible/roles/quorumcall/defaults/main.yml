@@ -11,6 +11,12 @@ quorumcall_cluster_name: Quorumcall
 quorumcall_profile: metro
 quorumcall_centre_file: ""
 
+quorumcall_restore_host: ""
+quorumcall_restore_source: ""
+quorumcall_recovery_key_file: ""
+quorumcall_restore_environment: {}
+quorumcall_restore_options: []
+
 quorumcall_node_role: voter
 quorumcall_node_listen: 0.0.0.0:7400
 quorumcall_node_address: "{{ inventory_hostname }}:7400"

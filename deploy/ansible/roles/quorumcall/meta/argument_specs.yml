@@ -28,10 +28,23 @@ argument_specs:
       quorumcall_cluster_name:
         description: Display name of the cluster, used at bootstrap.
       quorumcall_profile:
-        description: Timing profile, used at bootstrap.
+        description: Timing profile, used at bootstrap and by a restore.
         choices: [city, metro, wan]
       quorumcall_centre_file:
         description: A centre.toml on the control node, applied after the last node.
+      quorumcall_restore_host:
+        description: Host that restores the cluster from a backup. Pass it with --extra-vars, for that run only.
+      quorumcall_restore_source:
+        description: The backups to restore, as an s3:// URL or a path on that host.
+      quorumcall_recovery_key_file:
+        description: File with the recovery key or the backup's passphrase, on the control node.
+      quorumcall_restore_environment:
+        description: Further environment variables of the restore, such as AWS_ACCESS_KEY_ID.
+        type: dict
+      quorumcall_restore_options:
+        description: Further options of `quorumcall node restore`.
+        type: list
+        elements: str
       quorumcall_node_role:
         description: Role with which the node joins.
         choices: [voter, learner, witness]

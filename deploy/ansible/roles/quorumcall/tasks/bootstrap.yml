@@ -1,16 +1,8 @@
 ---
-- name: Look for nodes on the other hosts
-  ansible.builtin.stat:
-    path: "{{ quorumcall_data }}/node.toml"
-  delegate_to: "{{ item }}"
-  loop: "{{ groups.quorumcall_nodes | default(ansible_play_hosts_all) | difference([inventory_hostname]) }}"
-  register: quorumcall_peer_files
-
-- name: Reject a second cluster
-  ansible.builtin.assert:
-    that: quorumcall_peer_files.results | selectattr('stat.exists') | length == 0
-    fail_msg: Another host already has a node, so the cluster exists. Set quorumcall_identity to an admin's identity.
-    quiet: true
+- name: Check that no cluster exists
+  ansible.builtin.import_tasks: first-node.yml
+  vars:
+    quorumcall_remedy: Set quorumcall_identity to an admin's identity.
 
 - name: Create the first node
   ansible.builtin.command:
@@ -21,23 +13,5 @@
     creates: "{{ quorumcall_data }}/node.toml"
   register: quorumcall_init
 
-# The fetch module would create the file with the default, world-readable mode.
-- name: Read the first operator's identity
-  ansible.builtin.slurp:
-    src: "{{ quorumcall_data }}/operator.identity"
-  register: quorumcall_operator
-  no_log: true
-
-- name: Store the identity on the control node
-  ansible.builtin.copy:
-    content: "{{ quorumcall_operator.content | b64decode }}"
-    dest: "{{ quorumcall_identity }}"
-    mode: "0600"
-  delegate_to: localhost
-  become: false
-  no_log: true
-
-- name: Delete the identity from the host
-  ansible.builtin.file:
-    path: "{{ quorumcall_data }}/operator.identity"
-    state: absent
+- name: Move the identity to the control node
+  ansible.builtin.import_tasks: identity.yml

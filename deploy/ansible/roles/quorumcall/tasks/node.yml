@@ -4,6 +4,12 @@
     path: "{{ quorumcall_data }}/node.toml"
   register: quorumcall_node_file
 
+- name: Restore the cluster
+  ansible.builtin.include_tasks: restore.yml
+  when:
+    - inventory_hostname == quorumcall_restore_host
+    - not quorumcall_node_file.stat.exists
+
 # An identity on the control node proves that a cluster exists.
 - name: Bootstrap the cluster
   ansible.builtin.include_tasks: bootstrap.yml
@@ -34,6 +40,7 @@
   when:
     - not quorumcall_node_file.stat.exists
     - quorumcall_init | default({}) is not changed
+    - inventory_hostname != quorumcall_restore_host
 
 - name: Run the node
   ansible.builtin.import_tasks: service.yml
