@@ -77,7 +77,7 @@ fn backups_follow_unix_file_conventions() {
         test ! -e ./-
         cat piped | q snapshot restore - $place --data a --passphrase-file p --erased /dev/null
         q customer erased | q snapshot restore <(cat piped) $place --data b --passphrase-file p --erased -
-        cat piped | "$PROGRAM" node restore /dev/stdin $place --data c --passphrase-file p
+        cat piped | "$PROGRAM" node restore /dev/stdin $place --data c --passphrase-file p --erased /dev/null
         fails 'only one argument' q snapshot inspect - --passphrase-file -
 
         q snapshot save /dev/null --without-authority
@@ -116,7 +116,10 @@ fn other_commands_follow_unix_file_conventions() {
         tail -n 1 offline | grep -q 'END PRIVATE KEY'
 
         q customer erase +380441234567 --yes --erased - >erased
-        diff erased <(q customer erased)
+        grep -qx encrypted erased
+        test -z "$(grep '^key ' erased)"
+        q customer erase +380441234567 --yes --erased - --clear-text >erased
+        diff erased <(q customer erased --clear-text)
         q report queues --file /dev/null
         diff <(q report contacts --file /dev/stdout) <(q report contacts --file -)
 
@@ -139,11 +142,12 @@ fn encrypted_backup_needs_no_ca_key() {
         &World::bootstrap_single("files-offline-key"),
         r#"
         echo 'correct horse battery' >p
+        q customer erased >erased
         mv kyiv/authority.pem offline.pem
         q snapshot save a.qc --encrypt --passphrase-file p -o json >summary 2>warnings
         grep -q 'does not include the CA key' warnings
         grep -q '"encrypted": true' summary
-        q snapshot restore a.qc $place --data a --passphrase-file p --authority offline.pem >restored
+        q snapshot restore a.qc $place --data a --passphrase-file p --authority offline.pem --erased erased >restored
         grep -q 'remain valid' restored
         q snapshot save b.qc --encrypt --without-authority --passphrase-file p 2>warnings
         test -z "$(grep warning warnings)"
@@ -159,10 +163,10 @@ fn passphrase_on_paper_opens_new_and_released_backups() {
         &World::bootstrap_single("files-passphrase"),
         r#"
         echo 'correct horse battery staple' >paper
-        q snapshot restore "$RELEASED_BACKUP" $place --data a --passphrase-file paper
+        q snapshot restore "$RELEASED_BACKUP" $place --data a --passphrase-file paper --erased /dev/null
         printf 'correct horse battery staple\r\n' | iconv -t UTF-16 >powershell
         q snapshot save b.qc --encrypt --passphrase-file powershell
-        q snapshot restore b.qc $place --data b --passphrase-file paper
+        q snapshot restore b.qc $place --data b --passphrase-file paper --erased /dev/null
         iconv -t UTF-16LE paper >unmarked
         fails 'neither UTF-8 nor UTF-16' q snapshot save c.qc --encrypt --passphrase-file unmarked
         "#,
@@ -301,7 +305,7 @@ fn reads_of_customer_data_are_audited_without_search_terms() {
 
     // An administrator can recompute a hash with the key on the list of erased customers.
     let list: proto::erased::ErasedList =
-        world.must_run(&["customer", "erased"]).parse().expect("a list");
+        world.must_run(&["customer", "erased", "--clear-text"]).parse().expect("a list");
     let hash = proto::erased::hashed(list.key.expect("the first search set the key"), CUSTOMER);
     assert_eq!(reads[0]["filter"], json!([format!("customer={hash:032x}")]));
 

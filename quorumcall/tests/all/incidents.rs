@@ -22,12 +22,12 @@ fn full_outage_is_an_incident_that_survives_restore() {
     });
     world.must_run(&["incident", "note", "1", "Kernel panic"]);
     let file = world.data_path("backup.qc").display().to_string();
-    world.must_run(&["snapshot", "save", &file, "--without-authority"]);
+    world.must_run(&["snapshot", "save", &file, "--without-authority", "--clear-text"]);
     world.kill("kyiv");
 
     let listen = reserve_address();
     let restore = ["restore", &file, "--new-authority", "--site", "lviv", "--listen", &listen];
-    let restore = [&restore[..], &["--profile", "metro"]].concat();
+    let restore = [&restore[..], &["--erased", "/dev/null"]].concat();
     expect_success(world.run_node_command(&restore, "lviv"));
     world.start(&["run"], "lviv");
     (world.identity, world.endpoint) = (world.data_path("lviv/operator.identity"), None);

@@ -90,7 +90,7 @@ fn audio_survives_node_loss_and_a_restore() {
     let replaced = parsed(&operator.run_ok(&["prompt", "upload", "welcome", MP3, "-o", "json"]));
     let request = replaced["outcome"]["request"].as_str().expect("a request id");
     operator.run_ok(&["audit", "undo", request, "--yes"]);
-    operator.run_ok(&["snapshot", "save", &backup, "--without-authority"]);
+    operator.run_ok(&["snapshot", "save", &backup, "--without-authority", "--clear-text"]);
 
     // The returning node backfills, and then serves the audio without a quorum.
     cluster.start(3).expect("the node starts");
@@ -125,7 +125,16 @@ fn backup_commands_warn_of_audio_that_every_node_has_lost() {
     let [backup, data] =
         ["backup.qc", "restored"].map(|name| cluster.dir().join(name).display().to_string());
     operator.run_ok(&["prompt", "upload", "welcome", MP3]);
-    let save = ["snapshot", "save", &backup, "--without-authority", "--force", "-o", "json"];
+    let save = [
+        "snapshot",
+        "save",
+        &backup,
+        "--without-authority",
+        "--clear-text",
+        "--force",
+        "-o",
+        "json",
+    ];
     assert_eq!(parsed(&operator.run_ok(&save))["missing_assets"], 0);
 
     for file in fs::read_dir(cluster.data_dir(1).join("assets")).expect("readable") {

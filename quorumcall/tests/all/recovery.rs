@@ -278,7 +278,7 @@ fn backup_restores_cluster_without_customers_erased_since() {
     let taken = ("snapshot save".to_owned(), Some(reason.to_owned()));
     assert_eq!(before.last(), Some(&taken), "{before:?}");
     let erased = world.data_path("erased.txt").display().to_string();
-    world.must_run(&["customer", "erase", ERASED, "--yes", "--erased", &erased]);
+    world.must_run(&["customer", "erase", ERASED, "--yes", "--erased", &erased, "--clear-text"]);
 
     assert_eq!(paths_accessible_to_others(&world.data_path("kyiv")), [""; 0]);
     world.kill("kyiv");
@@ -326,7 +326,7 @@ fn backup_restores_cluster_without_customers_erased_since() {
     };
     let listed = customers(&std::fs::read_to_string(&erased).expect("a list"));
     assert_eq!(listed.1.len(), 4, "one for each form of the number");
-    let again = world.must_run(&["customer", "erased"]);
+    let again = world.must_run(&["customer", "erased", "--clear-text"]);
     assert_eq!(customers(&again), listed, "the list is kept for the next restore");
     // The old node does not know the restored node's address.
     world.start(&["run"], "kyiv");
@@ -365,17 +365,16 @@ fn recovers_with_new_ca_after_losing_all_voters(mut world: World) {
     world.wait_for_status("it leads alone", |status| status["leader"] == 1_003);
     let file = world.data_path("all.qc");
     let file = file.to_str().expect("UTF-8").to_owned();
-    world.must_run(&["snapshot", "save", &file, "--without-authority"]);
+    world.must_run(&["snapshot", "save", &file, "--without-authority", "--clear-text"]);
     world.kill("lviv");
 
     let listen = reserve_address();
     let restore = ["restore", &file, "--new-authority", "--site", "lviv", "--listen", &listen];
     let unsaid = world.run_node_command(&restore, "anew");
     assert_eq!(unsaid.status.code(), Some(2));
-    assert!(text(&unsaid.stderr).contains("--profile <city|metro|wan>"), "{unsaid:?}");
-    expect_success(
-        world.run_node_command(&[&restore[..], &["--profile", "metro"]].concat(), "anew"),
-    );
+    assert!(text(&unsaid.stderr).contains("--erased /dev/null"), "{unsaid:?}");
+    let accepting = [&restore[..], &["--erased", "/dev/null"]].concat();
+    expect_success(world.run_node_command(&accepting, "anew"));
     world.start(&["run"], "anew");
     (world.identity, world.endpoint) = (world.data_path("anew/operator.identity"), None);
     world.wait_for_status("it leads", |status| status["leader"].is_u64());

@@ -93,7 +93,7 @@ async fn erased_messages_leave_every_site_and_others_survive_a_restore() {
     cluster.kill(3);
     let aside = set_aside(&gateway, "taras").await;
     receive(&gateway, "mail", "petro", RETAINED[1]).await;
-    operator.run_ok(&["snapshot", "save", &backup, "--without-authority"]);
+    operator.run_ok(&["snapshot", "save", &backup, "--without-authority", "--clear-text"]);
     receive(&gateway, "mail", "olena", SECRET).await;
     operator.run_ok(&["customer", "erase", "olena", "--yes", "--erased", &erased]);
     let check_reads = async |client: client::Client, notices: &[&str]| {

@@ -87,11 +87,11 @@ fn restore(name: &str, ca_options: &[&str]) -> PathBuf {
     let data = test_support::folder(env!("CARGO_TARGET_TMPDIR"), &format!("released-{name}"));
     let mut restore = node_command(current_binary(), "restore", &data);
     restore.arg(format!("{DIR}/{name}.qc")).args(ca_options);
-    // The address is unused, since the node is never started.
-    restore.args(["--site", "kyiv", "--listen", "127.0.0.1:7800", "--profile", "city"]);
+    // The backup supplies the site and its address, which is unused since the node never starts.
+    restore.args(["--erased", "/dev/null"]);
     let restored = restore.output().expect("the binary starts");
     assert_eq!(restored.status.code(), Some(0), "{}", text(&restored.stderr));
-    let warning = text(&restored.stderr);
+    let warning = text(&restored.stdout);
     assert!(warning.contains("--erased FILE"), "no list of erased customers is given: {warning}");
 
     let checked =

@@ -18,6 +18,7 @@ fn restore_with_recordings(cluster: &mut ReleasedCluster) {
     fs::rename(&data, &lost).unwrap();
     let mut restore = node_command(current_binary(), "restore", &data);
     restore.args(["early.qc", "--authority", "cluster/ca.pem", "--site", "kyiv"]);
+    restore.args(["--erased", "/dev/null"]);
     restore.args(["--listen", &endpoint(1), "--profile", "wan"]).current_dir(&cluster.dir);
     let restored = restore.output().unwrap();
     assert!(restored.status.success(), "{restored:?}");
@@ -33,7 +34,7 @@ fn migrated_recording_is_exported_and_erased_without_its_record() {
     run_at(AFTER_LEVEL_5, || {
         let mut cluster = ReleasedCluster::start(current_binary(), FIXTURE);
         cluster.wait_for_lost_agents();
-        cluster.run_ok("snapshot save early.qc --without-authority");
+        cluster.run_ok("snapshot save early.qc --without-authority --clear-text");
         CUSTOMER.write(&cluster);
         cluster.finalise_upgrade();
         CUSTOMER.wait_until_attributed(&cluster);
@@ -51,7 +52,7 @@ fn migrated_recording_is_exported_and_erased_without_its_record() {
             let traces = CUSTOMER.traces(&cluster.data_dir(1));
             traces.is_empty().then_some(()).ok_or(format!("not erased: {traces:?}"))
         });
-        assert!(cluster.run_ok("customer erased").contains("recording kyiv:new"));
+        assert!(cluster.run_ok("customer erased --clear-text").contains("recording kyiv:new"));
         cluster.run_ok("recording download scripted-0 kept.wav");
     });
 }
