@@ -47,6 +47,12 @@ const EXPECTED_ROLES: &str = "
     GET    /v1/admin/channels              viewer supervisor operator admin gateway
     POST   /v1/admin/channels/{channel}/secret
     POST   /v1/admin/channels/{channel}/test
+    GET    /v1/admin/backups               viewer supervisor operator admin gateway
+    POST   /v1/admin/backups/start
+    POST   /v1/admin/backups/secret
+    POST   /v1/admin/backups/test
+    POST   /v1/admin/recovery-key
+    POST   /v1/admin/recovery-key/confirm
     GET    /v1/admin/mail-imports
     POST   /v1/admin/mail-imports/{inbox}
     POST   /v1/webhooks/{webhook}/replay   admin

@@ -97,7 +97,9 @@ fn contains_secret(path: &Path) -> bool {
     match fs::read_dir(path) {
         Ok(mut entries) => entries.any(|entry| contains_secret(&entry.unwrap().path())),
         Err(_) => {
-            path.is_file() && String::from_utf8_lossy(&fs::read(path).unwrap()).contains(SECRET)
+            // A running node may have deleted the file.
+            path.is_file()
+                && String::from_utf8_lossy(&fs::read(path).unwrap_or_default()).contains(SECRET)
         }
     }
 }
@@ -208,7 +210,9 @@ fn mailbox_secret_is_write_only_and_survives_a_restore() {
     );
     fs::write(site.home.path().join("centre.toml"), export).unwrap();
     site.run("diff -f centre.toml");
-    assert_eq!(admin.get("/v1/admin/setup")["has_verified_backup"], false);
+    // A slow run may already have its first automatic backup.
+    let has_backup = admin.get("/v1/admin/setup")["has_verified_backup"].clone();
+    assert!(has_backup == false || admin.get("/v1/admin/backups")["newest_ms"].is_u64());
     Output::create_secret(&site.home.path().join("phrase"))
         .unwrap()
         .commit_with(PASSWORD.as_bytes())
@@ -232,6 +236,46 @@ fn mailbox_secret_is_write_only_and_survives_a_restore() {
     // Only an inbox whose secret was decrypted reaches the address filter.
     site.start(&[&site.ports()[2..], &["--data", "new"]].concat())
         .wait_for_log("not on the allow list");
+}
+
+#[test]
+fn backup_secret_is_write_only_and_recovery_key_is_audited() {
+    let _turn = ClusterPermit::acquire_idle();
+    let site = ServedSite::new();
+    let (process, admin) = Admin::start(&site);
+    let status = || admin.get("/v1/admin/backups?linearizable=true");
+    let test = || admin.post(200, "/v1/admin/backups/test", json!({}))["error"].clone();
+    assert!(test().is_string(), "there is no destination");
+
+    // Nothing listens at the reserved address.
+    let endpoint = format!("http://{}", reserve_address());
+    let entry = json!({ "destination": "s3://a/b", "endpoint": endpoint, "access_key_id": "id" });
+    let edit = json!({ "kind": "backup", "id": "off-site", "revision": 0, "entry": entry });
+    admin.post(200, "/v1/config/apply", json!({ "edits": [edit] }));
+    let revision = status()["off_site"]["revision"].clone();
+    let secret = json!({ "secret": SECRET, "revision": revision, "reason": "New" });
+    admin.post(200, "/v1/admin/backups/secret", secret.clone());
+    admin.post(409, "/v1/admin/backups/secret", secret);
+    assert_eq!(status()["off_site"]["has_secret"], true);
+    let error = test();
+    assert!(error.is_string() && !format!("{error}{}", status()).contains(SECRET), "{error}");
+
+    let response = admin.request("POST /v1/admin/recovery-key", r#"{"reason":"For the safe"}"#);
+    assert_eq!(response.headers["cache-control"], "no-store");
+    let exported = response.json();
+    let (key, audit) = (exported["key"].as_str().unwrap(), site.run("audit list -o json"));
+    assert!(audit.contains("For the safe") && !audit.contains(key), "{audit}");
+    assert!(site.run("snapshot key").contains(key));
+    let confirm = |fingerprint: &Value| {
+        let body = json!({ "fingerprint": fingerprint }).to_string();
+        admin.request("POST /v1/admin/recovery-key/confirm", &body);
+        status()["key"]["is_confirmed"].clone()
+    };
+    assert_eq!([confirm(&json!("another")), confirm(&exported["fingerprint"])], [false, true]);
+    assert_eq!(status()["is_protected"], false);
+    assert!(!process.log().contains(key));
+    process.stop();
+    assert!(!contains_secret(site.home.path()));
 }
 
 #[test]

@@ -16,6 +16,7 @@ const NAMED = new Set(
   contact-dismiss contact-move contact-remove contact-export customer-show customer-export customer-erase
   report-contacts recording-play alarm-acknowledge announcement-post announcement-withdraw
   snapshot-check-failed snapshot-discard snapshot-restore snapshot-resume
+  backup-put backup-delete snapshot-secret snapshot-key snapshot-key-confirm snapshot-now
   snapshot-save drill-run identity-reactivate elevate agent-teams site-delete site-return
   site-failover cluster-transfer-leader cluster-finalize-upgrade node-add node-remove service-retire
   queue-callbacks principal-limit campaign-create campaign-set campaign-pause campaign-resume campaign-reset campaign-add
@@ -25,7 +26,7 @@ const NAMED = new Set(
   agent-set-pin agent-clear-pin correct-pin incorrect-pin
   channel-put channel-delete channel-set-secret gateway-enrol
   score-card-put score-card-delete quality-policy-put quality-policy-delete review-open review-score
-  review-dispute review-resolve review-close recording-download recording-transcript recording-search`.split(/\s+/),
+  review-dispute review-resolve review-close recording-abandon recording-download recording-transcript recording-search`.split(/\s+/),
 )
 
 /** @param {string} command A command's name, such as `agent put`. */

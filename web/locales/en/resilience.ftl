@@ -5,6 +5,7 @@ resilience-refresh = Assess again
 resilience-needs-upgrade = This tab needs feature level 6. Finish the upgrade with quorumcall cluster finalize-upgrade.
 resilience-incomplete = The responding node lacks some records, so the predicted service levels may be too high.
 resilience-overdue-gateways = Gateways without a recent heartbeat are assumed to work: { $gateways }
+resilience-backups = If all sites are lost, a restore is at risk: { $effect }. Remedy: { $remedy }.
 resilience-as-of = Assessed: { $time }
 resilience-baseline = Service level without a failure: { $level }
 resilience-no-baseline = No contacts are expected now

@@ -5,6 +5,7 @@ resilience-refresh = Оценить заново
 resilience-needs-upgrade = Для этой вкладки нужен уровень функций 6. Завершите обновление командой quorumcall cluster finalize-upgrade.
 resilience-incomplete = У ответившего узла нет части записей, поэтому прогноз уровня обслуживания может быть завышен.
 resilience-overdue-gateways = Шлюзы без свежего сигнала считаются исправными: { $gateways }
+resilience-backups = При потере всех площадок восстановление под угрозой: { $effect }. Решение: { $remedy }.
 resilience-as-of = Оценено: { $time }
 resilience-baseline = Уровень обслуживания без отказов: { $level }
 resilience-no-baseline = Сейчас обращений не ожидается

@@ -5,6 +5,7 @@ resilience-refresh = Оцінити знову
 resilience-needs-upgrade = Ця вкладка потребує рівня функцій 6. Завершіть оновлення командою quorumcall cluster finalize-upgrade.
 resilience-incomplete = Вузлу, що відповів, бракує частини записів, тож прогноз рівня обслуговування може бути завищеним.
 resilience-overdue-gateways = Шлюзи без свіжого сигналу вважаються справними: { $gateways }
+resilience-backups = У разі втрати всіх майданчиків відновлення під загрозою: { $effect }. Рішення: { $remedy }.
 resilience-as-of = Оцінено: { $time }
 resilience-baseline = Рівень обслуговування без відмов: { $level }
 resilience-no-baseline = Зараз звернень не очікується

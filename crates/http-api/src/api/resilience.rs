@@ -4,6 +4,7 @@ use acd::level;
 use acd::rejection::Rejection;
 use client::resilience::Resilience;
 use hyper::{HeaderMap, Response};
+use i18n::backups;
 use i18n::resilience::{
     describe_remedy, describe_scenario, describe_verdict, describe_weakness, summarise,
 };
@@ -45,6 +46,8 @@ struct ResilienceText {
     summary: String,
     /// In the order of the matrix's `failures`.
     failures: Vec<FailureText>,
+    /// In the order of the matrix's `backup_weaknesses`.
+    backup_weaknesses: Vec<WeaknessText>,
 }
 
 /// One failure as plain text.
@@ -64,8 +67,9 @@ struct WeaknessText {
 }
 
 impl ResilienceText {
-    /// Describes `failures` in the current language.
-    fn new(failures: &[api::FailureAssessment]) -> Self {
+    /// Describes the matrix in the current language.
+    fn new(response: &api::GetResilienceResponse) -> Self {
+        let api::GetResilienceResponse { failures, backup_weaknesses, .. } = response;
         let weakness = |weakness: &api::Weakness| WeaknessText {
             effect: describe_weakness(weakness),
             remedy: describe_remedy(weakness),
@@ -75,7 +79,15 @@ impl ResilienceText {
             verdict: describe_verdict(failure.verdict()),
             weaknesses: failure.weaknesses.iter().map(weakness).collect(),
         };
-        Self { summary: summarise(failures), failures: failures.iter().map(failure).collect() }
+        let backup_weakness = |problem: &api::BackupProblem| WeaknessText {
+            effect: backups::describe_problem(problem),
+            remedy: backups::describe_remedy(problem),
+        };
+        Self {
+            summary: summarise(failures),
+            failures: failures.iter().map(failure).collect(),
+            backup_weaknesses: backup_weaknesses.iter().map(backup_weakness).collect(),
+        }
     }
 }
 
@@ -101,7 +113,7 @@ async fn show(
         Ok(response) => response,
         Err(problem) => return Err(explain_failure(&context, problem).await),
     };
-    let text = language_of(&headers).scope(|| ResilienceText::new(&response.failures));
+    let text = language_of(&headers).scope(|| ResilienceText::new(&response));
     let report = ResilienceReport { matrix: Resilience::from(&response), text };
     Ok(ok(&views::as_of(report, response.freshness.as_ref())))
 }

@@ -157,6 +157,10 @@ fn nodes_reject_administration_by_other_roles() {
         ("webhooks/crm", &hook),
         ("webhooks/crm/remove", &json!({ "revision": 0, "reason": "test" })),
         ("erasures", &json!({ "customer": "+380441234567", "revision": 0, "reason": "test" })),
+        ("backups/secret", &json!({ "secret": "test", "revision": 0, "reason": "test" })),
+        ("backups/test", &json!({})),
+        ("recovery-key", &json!({})),
+        ("recovery-key/confirm", &json!({ "fingerprint": "0" })),
     ];
     // A supervisor, an operator, a viewer and an agent.
     for user in ["olena", "bohdan", "halyna", "anna"] {
@@ -166,7 +170,7 @@ fn nodes_reject_administration_by_other_roles() {
         }
         session.expect(403, "GET /v1/admin/erasures", &Value::Null);
         let status = if user == "anna" { 403 } else { 200 };
-        for path in ["admin/audit", "config", "config/export"] {
+        for path in ["admin/audit", "admin/backups", "config", "config/export"] {
             session.expect(status, &format!("GET /v1/{path}"), &Value::Null);
         }
         session.post(403, "/v1/config/apply", &json!({ "edits": [edit] }));

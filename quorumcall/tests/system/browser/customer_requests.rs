@@ -49,7 +49,7 @@ fn customer_is_exported_and_erased_without_being_named_in_the_audit_log() {
     page.screenshot("customer-erasure-reason");
     page.fill("textbox", "Reason", "Ticket 17");
     page.evaluate(SUBMIT);
-    page.wait_for_all(&["Erased ids and number forms: 1"]);
+    page.wait_for_all(&["Erased ids and number forms: 1", "with this customer’s data expires by"]);
 
     let log = centre.world.must_run(&["audit", "list", "-o", "json"]);
     assert!(log.contains("customer export") && !log.to_lowercase().contains("greta"), "{log}");

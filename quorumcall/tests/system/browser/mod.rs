@@ -13,6 +13,7 @@ mod administration;
 pub mod agent;
 mod audio_settings;
 pub mod axe;
+mod backups;
 mod calls;
 mod campaigns;
 pub mod chromium;

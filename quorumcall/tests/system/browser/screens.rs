@@ -62,6 +62,7 @@ const ADMIN_PATHS: &[&str] = &[
     "admin/webhooks",
     "admin/audit",
     "admin/erasure",
+    "admin/backups",
     "admin/configuration",
 ];
 /// Script that lists the drawer's buttons that open a dialog.

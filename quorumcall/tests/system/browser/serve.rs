@@ -4,6 +4,7 @@ use serde_json::json;
 use test_support::ClusterPermit;
 
 use super::agent::answer;
+use super::backups::secure_backups;
 use super::chromium::Browser;
 use super::conversations::wait_for_transcript;
 use super::messaging::chat::widget::{ROOT, Widget, agent_transcript, reply};
@@ -119,6 +120,7 @@ fn first_chat_is_answered_and_survives_a_kill() {
     admin.click("button", "End chat");
     admin.click("button", "Complete");
     wait_for_step(&guide, "contact");
+    secure_backups(&site, &guide);
     process.stop();
 }
 

@@ -6,6 +6,7 @@ import {t} from '../../core/i18n.js'
 import {navigate} from '../../core/router.js'
 import {hasRole} from '../../core/store.js'
 import {lastChangeLink} from './audit/last-change.js'
+import {recoveryKeyReminder} from './backups/recovery-key.js'
 import {downloadConfig} from './config/export.js'
 
 /** @typedef {import('./section.js').SectionContext} SectionContext */
@@ -31,16 +32,21 @@ const SECTIONS = [
   {id: 'webhooks', load: () => import('./webhooks/index.js'), adminOnly: true},
   {id: 'audit', load: () => import('./audit/index.js')},
   {id: 'erasure', load: () => import('./erasure/index.js'), adminOnly: true},
+  {id: 'backups', load: () => import('./backups/index.js'), adminOnly: true},
   {id: 'configuration', load: () => import('./configuration/index.js')},
   {id: 'sites', load: () => import('./sites/index.js'), isStandalone: true},
   {id: 'setup', load: () => import('./setup/index.js'), adminOnly: true, isStandalone: true},
 ]
 
+/** The sections that hand out the recovery key, and so need no reminder. */
+const KEY_SECTIONS = ['backups', 'setup']
+
 /** @param {import('../../core/router.js').ScreenContext} context */
 export function mount({root, toolbar, signal, user, onLocation}) {
   const sections = SECTIONS.filter(section => !section.adminOnly || hasRole('admin'))
   const bar = h('div', {class: 'subbar admin-tabs'})
-  root.append(bar)
+  const reminders = h('div', {class: 'frame__banners admin-reminders'})
+  root.append(bar, reminders)
   toolbar.append(
     lastChangeLink(signal),
     h('span', {class: 'grow'}),
@@ -65,8 +71,11 @@ export function mount({root, toolbar, signal, user, onLocation}) {
     root.append(page)
     stop.signal.addEventListener('abort', () => page.remove())
     try {
-      const module = await section.load()
+      // The reminder arrives with the section, so that it never moves the section's controls.
+      const needsReminder = hasRole('admin') && !KEY_SECTIONS.includes(section.id)
+      const [module, reminder] = await Promise.all([section.load(), needsReminder && recoveryKeyReminder()])
       if (stop.signal.aborted) return
+      patch(reminders, reminder)
       loading.remove()
       await module.mount({
         page,

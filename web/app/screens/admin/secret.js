@@ -15,10 +15,11 @@ export const shareableUrl = path => gateways()[0] + path
  * Builds a read-only field with a button that copies its value.
  * @param {string} label
  * @param {string} value
+ * @param {number} [rows] Wraps the value, so that all of it is visible.
  */
-export function secretField(label, value) {
+export function secretField(label, value, rows) {
   const input = /** @type {HTMLInputElement} */ (
-    h('input', {class: 'input admin-secret', readonly: true, value, 'aria-label': label})
+    h(rows ? 'textarea' : 'input', {class: 'input admin-secret', readonly: true, value, rows, 'aria-label': label})
   )
   input.addEventListener('focus', () => input.select())
   const outcome = h('small', null)

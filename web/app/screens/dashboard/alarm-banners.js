@@ -27,7 +27,13 @@ import {watchRecommendations} from './workforce/recommendations.js'
 const SHOWN_MAX = 2
 const NOTE_LENGTH_MAX = 200
 /** The administration page that resolves an alarm, by the prefix of its id. */
-const ADMIN_PAGES = {webhook: 'webhooks', calendar: 'hours', 'api-key': 'keys'}
+const ADMIN_PAGES = {
+  webhook: 'webhooks',
+  calendar: 'hours',
+  'api-key': 'keys',
+  backup: 'backups',
+  'recovery-key': 'backups',
+}
 
 /** @param {Notice} notice @param {string | null} note */
 async function acknowledge({alarms, title}, note) {

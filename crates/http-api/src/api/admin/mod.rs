@@ -1,4 +1,4 @@
-//! Administration of accounts, keys, channels and sites, the audit log, and erasure of customers.
+//! Administration of accounts, keys, channels, sites and backups, the audit log, and erasure.
 //!
 //! Every request reaches a node with the caller's own credentials, never the gateway's, so the
 //! node checks the caller's roles and records the caller in the audit log. Changes require a user
@@ -6,6 +6,7 @@
 
 mod accounts;
 mod audit;
+mod backups;
 mod channels;
 mod erasure;
 mod keys;
@@ -57,6 +58,7 @@ pub(super) fn routes() -> Vec<Route> {
     let all = [
         accounts::routes(),
         audit::routes(),
+        backups::routes(),
         channels::routes(),
         erasure::routes(),
         keys::routes(),

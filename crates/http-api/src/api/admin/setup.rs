@@ -1,6 +1,7 @@
 //! The progress of the guided set-up that the statistics and the audit log show.
 
 use acd::time::Millis;
+use client::backups::BackupOverview;
 use hyper::Response;
 use proto::api::v1 as api;
 use proto::stored::v1::any_command::Command as Group;
@@ -9,6 +10,7 @@ use proto::stored::v1::{Channel, DutyCommand};
 use schemars::JsonSchema;
 use serde::Serialize;
 
+use super::backups::read_status;
 use crate::cluster::request_context::RequestContext;
 use crate::protocol::problem::Problem;
 use crate::protocol::responses::{Body, ok};
@@ -46,8 +48,10 @@ async fn progress(context: RequestContext) -> Result<Response<Body>, Problem> {
     };
     let page = context.query(request).await?;
     let mut commands = page.entries.into_iter().filter_map(|entry| entry.record?.command?.command);
-    let has_backup = commands
-        .any(|it| matches!(it, Group::Duty(DutyCommand { command: Some(BackupVerified(_)) })));
+    let automatic_ms = BackupOverview::from(&read_status(&context, false).await?).newest_ms;
+    let has_backup = automatic_ms.is_some_and(|taken_ms| taken_ms >= from_ms)
+        || commands
+            .any(|it| matches!(it, Group::Duty(DutyCommand { command: Some(BackupVerified(_)) })));
     Ok(ok(&SetupProgress {
         has_handled_contact: has_handled(&context, from_ms, None).await?,
         has_handled_call: has_handled(&context, from_ms, Some(Channel::Voice)).await?,

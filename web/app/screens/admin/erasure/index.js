@@ -46,13 +46,15 @@ function planView(customer, plan) {
   )
 }
 
-/** Resolves to whether the customer was erased. @param {string} customer @param {ErasurePlan} found */
-function erase(customer, found) {
+/** Resolves to the erasure, unless the user cancels. @param {string} customer @param {ErasurePlan} found */
+async function erase(customer, found) {
   // Each read of the plan is audited, so typing the confirmation must not repeat it.
   /** @type {ErasurePlan | undefined} */
   let plan = found
   const label = t('admin-erasure-confirm', {customer})
-  return confirmPlan({
+  /** @type {import('../../../api-types.js').CompletedErasure | undefined} */
+  let erasure
+  await confirmPlan({
     title: t('admin-erase'),
     submitLabel: t('admin-erase-permanently'),
     danger: true,
@@ -63,19 +65,20 @@ function erase(customer, found) {
       plan ??= await readPlan(customer)
       return planOf(planView(customer, plan), callout(t('admin-erasure-effect'), 'bad'))
     },
-    apply({form, reason}) {
+    async apply({form, reason}) {
       if (inputValue(form, 'confirmation') !== customer) {
         throw new FieldError('confirmation', t('admin-erasure-mismatch'))
       }
       const revision = plan?.revision
       // After a failure, the next attempt needs a new plan.
       plan = undefined
-      return change('POST', '/v1/admin/erasures', {customer, revision, reason}).catch(error => {
+      erasure = await change('POST', '/v1/admin/erasures', {customer, revision, reason}).catch(error => {
         // The plan has validated the customer, so only the reason can be invalid.
         throw error instanceof ApiError && error.status === 400 ? new FieldError('reason', error.message) : error
       })
     },
   })
+  return erasure
 }
 
 /** @param {import('../section.js').SectionContext} context */
@@ -114,9 +117,13 @@ export async function mount({page, signal}) {
 
   /** @param {string} customer @param {ErasurePlan} plan */
   async function confirm(customer, plan) {
-    if (!(await erase(customer, plan))) return
+    const erasure = await erase(customer, plan)
+    if (!erasure) return
+    const expiry = erasure.backups_expire_at
+      ? t('admin-erasure-backups-expire', {time: formatDateTime(erasure.backups_expire_at)})
+      : t('admin-erasure-backups-unknown')
     form.reset()
-    result.replaceChildren(callout(t('admin-erasure-next-step')))
+    result.replaceChildren(callout(t('admin-erasure-next-step')), callout(expiry))
     await showList()
   }
 

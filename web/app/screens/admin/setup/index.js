@@ -7,6 +7,8 @@ import {h, icon, patch} from '../../../core/dom.js'
 import {t} from '../../../core/i18n.js'
 import {poll} from '../../../core/live.js'
 import {store} from '../../../core/store.js'
+import {editDestination} from '../backups/destination.js'
+import {showRecoveryKey} from '../backups/recovery-key.js'
 import {CHANNELS_LEVEL, loadConfig} from '../config/model.js'
 import {changeOwner} from '../configuration/index.js'
 import {editCentre} from './centre.js'
@@ -56,10 +58,15 @@ export async function mount({page, signal}) {
   }
 
   async function refresh() {
-    const paths = ['/v1/admin/setup', '/v1/admin/nodes', '/v1/services', '/v1/admin/channels']
-    const [progress, cluster, {services}, {chat_servers: chatServers}] = await Promise.all(paths.map(path => get(path)))
-    const state = {config, progress, cluster, services, chatServers, isAgent: Boolean(store.state.user?.agent)}
-    const steps = stepsOf(state, () => reloadAfter(editCentre(config, signal)))
+    const paths = ['/v1/admin/setup', '/v1/admin/nodes', '/v1/services', '/v1/admin/channels', '/v1/admin/backups']
+    const responses = await Promise.all(paths.map(path => get(path)))
+    const [progress, cluster, {services}, {chat_servers: chatServers}, backups] = responses
+    const state = {config, progress, cluster, services, chatServers, backups, isAgent: Boolean(store.state.user?.agent)}
+    const steps = stepsOf(state, {
+      editCentre: () => reloadAfter(editCentre(config, signal)),
+      showKey: () => reloadAfter(showRecoveryKey(signal, t('setup-reason'))),
+      editDestination: () => reloadAfter(editDestination(backups.off_site, signal, t('setup-reason'))),
+    })
     const subtitle = t('setup-progress', {done: steps.filter(step => step.isDone).length, count: steps.length})
     const unlock = () => reloadAfter(changeOwner('all', 'web', signal, t('setup-reason')))
     patch(

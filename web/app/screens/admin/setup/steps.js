@@ -4,6 +4,7 @@ import {button} from '../../../components/widgets.js'
 import {h} from '../../../core/dom.js'
 import {joinParts} from '../../../core/format.js'
 import {t} from '../../../core/i18n.js'
+import {toSentence} from '../backups/model.js'
 import {describeTolerance} from '../sites/nodes.js'
 
 /**
@@ -13,7 +14,10 @@ import {describeTolerance} from '../sites/nodes.js'
  * @property {import('../sites/nodes.js').Cluster} cluster
  * @property {import('../channels/model.js').Service[]} services
  * @property {string[]} chatServers
+ * @property {import('../backups/model.js').Backups} backups
  * @property {boolean} isAgent
+ *
+ * @typedef {Record<'editCentre' | 'showKey' | 'editDestination', () => void>} Dialogs
  *
  * @typedef {object} Step
  * @property {string} id
@@ -24,8 +28,6 @@ import {describeTolerance} from '../sites/nodes.js'
  */
 
 const TEST_CALL = 'sudo asterisk -rx "channel originate Local/600@quorumcall-callers/n application Echo"'
-const BACKUP = `test -e backup.secret || (umask 077; openssl rand -base64 24 >backup.secret)
-quorumcall snapshot save "backup-$(date +%F).qc" --encrypt --passphrase-file backup.secret`
 
 /** @param {string} label @param {string} href @param {string} [target] */
 const link = (label, href, target) => h('a', {class: 'btn btn--sm', href, target}, label)
@@ -37,8 +39,31 @@ const names = objects =>
     .map(({entry}) => entry.name)
     .join(', ')
 
-/** @param {CentreState} state @param {() => void} editCentre @returns {Step[]} */
-export function stepsOf({config, progress, cluster, services, chatServers, isAgent}, editCentre) {
+/** Names the next thing that the backups need. @param {CentreState['backups']} backups */
+function describeBackups({is_protected: isProtected, key, off_site: offSite, advice}) {
+  if (isProtected) return t('backups-protected')
+  if (!key?.is_confirmed) return t('setup-backup-key')
+  if (!offSite) return t('backups-no-destination-help')
+  return advice[0] ? toSentence(advice[0].problem) : t('backups-first-pending')
+}
+
+/** @param {CentreState['backups']} backups @param {Dialogs} dialogs @returns {Step} */
+function backupStep(backups, {showKey, editDestination}) {
+  if (!backups.is_enabled) return {id: 'backup', isDone: false, detail: t('backups-needs-upgrade'), actions: []}
+  return {
+    id: 'backup',
+    isDone: backups.is_protected,
+    detail: describeBackups(backups),
+    actions: [
+      !backups.key?.is_confirmed && button(t('backups-key-show'), {small: true, onclick: showKey}),
+      !backups.off_site && button(t('backups-set-destination'), {small: true, onclick: editDestination}),
+      link(t('backups-open'), '/admin/backups'),
+    ],
+  }
+}
+
+/** @param {CentreState} state @param {Dialogs} dialogs @returns {Step[]} */
+export function stepsOf({config, progress, cluster, services, chatServers, backups, isAgent}, dialogs) {
   const agents = config.agents.filter(({entry}) => Object.keys(entry.queues ?? {}).length > 0)
   const widget = config.channels.find(({entry}) => entry.chat)?.entry
   const works = (/** @type {string} */ kind) => services.some(it => it.kind === kind && it.state === 'healthy')
@@ -49,7 +74,7 @@ export function stepsOf({config, progress, cluster, services, chatServers, isAge
       id: 'centre',
       isDone: isNamed,
       detail: isNamed ? joinParts([config.name, config.time_zone, `+${config.country}`]) : t('setup-centre-help'),
-      actions: [button(t('setup-edit-centre'), {small: true, onclick: editCentre})],
+      actions: [button(t('setup-edit-centre'), {small: true, onclick: dialogs.editCentre})],
     },
     {
       id: 'queue',
@@ -80,7 +105,7 @@ export function stepsOf({config, progress, cluster, services, chatServers, isAge
           link(t('setup-open-chat'), `${chatServers[0]}/widgets/${widget.id}/`, '_blank'),
       ],
     },
-    {id: 'backup', isDone: progress.has_verified_backup, detail: t('setup-backup-help'), actions: [], command: BACKUP},
+    backupStep(backups, dialogs),
     {
       id: 'sites',
       isDone: cluster.tolerance === 'any-site',

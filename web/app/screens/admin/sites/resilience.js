@@ -60,6 +60,8 @@ export function showResilience(panel, signal) {
         report && summary(report),
         report?.incomplete && callout(t('resilience-incomplete'), 'warn'),
         overdue && callout(t('resilience-overdue-gateways', {gateways: overdue}), 'warn'),
+        // Gateways of release 0.1.6 omit the list.
+        report?.text.backup_weaknesses?.map(weakness => callout(t('resilience-backups', weakness), 'warn')),
       ),
       card({title: t('resilience-matrix'), actions, class: 'admin-card config-card'}, body),
     )

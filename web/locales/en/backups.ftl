@@ -1,0 +1,71 @@
+backups-needs-upgrade = Automatic backups need feature level 7. Finish the upgrade with quorumcall cluster finalize-upgrade.
+backups-open = Manage backups
+backups-protected = The backups are current, and kept on more than one machine.
+backups-first-pending = Waiting for the first backup.
+backups-start = Back up now
+backups-started = Backups requested
+
+backups-key = Recovery key
+backups-key-about = Decrypts the backups. A restore is impossible without it.
+backups-key-show = Show recovery key
+backups-key-fingerprint = Fingerprint { $fingerprint }
+backups-key-advice = Keep this key outside all sites and apart from the backups, on paper or in a password manager. Without it, no backup can be restored.
+backups-key-warning = Anyone with this key and a backup can read all customer data and control the centre. The audit log records that you have seen it.
+backups-key-download = Download key
+backups-key-stored = I have stored the key outside all sites
+backups-key-confirm = Confirm copy
+backups-key-confirmed = The copy of the recovery key is confirmed
+backups-key-confirmed-by = Confirmed by { $user } on { $time }
+backups-key-safe = Copy confirmed
+backups-key-unconfirmed = No confirmed copy
+backups-key-reminder = Store the recovery key: backups cannot be restored without it.
+
+backups-local = Backups at each site
+backups-local-about = Taken twice a day, and kept for three days.
+backups-node = Node { $node }
+backups-newest = Newest backup
+backups-oldest = Oldest backup
+backups-count = Number of backups
+backups-check = Restore check
+backups-check-none = Not run here yet
+backups-check-passed = Passed on { $time }
+backups-check-failed = Failed on { $time }
+backups-incomplete = The newest backup lacks records that no node had.
+backups-state-ok = Backed up
+backups-state-pending = No backup yet
+backups-state-attention = Needs attention
+backups-state-skipped = Backup skipped
+backups-state-failed = Backup failed
+backups-state-unknown = Unknown
+
+backups-off-site = Off-site backups
+backups-no-destination = No off-site destination
+backups-no-destination-help = Name an S3 bucket or a mounted directory, so that the backups survive the loss of all sites.
+backups-kept = { $count ->
+    [one] Kept for { $count } day
+   *[other] Kept for { $count } days
+}
+backups-with-recordings = With call recordings
+backups-uploader = Uploaded from { $site }
+backups-destination = Off-site destination
+backups-set-destination = Set destination
+backups-edit-destination = Edit destination
+backups-field-destination = S3 URL or directory
+backups-destination-hint = s3://BUCKET/PREFIX, or a directory that every site mounts, such as /mnt/backups.
+backups-field-endpoint = S3 endpoint
+backups-endpoint-hint = Leave empty for AWS.
+backups-field-region = Region
+backups-field-access-key-id = Access key ID
+backups-access-key-hint = Leave empty to use the nodes’ workload identity.
+backups-field-secret = Secret access key
+backups-secret-kept = Leave empty to keep the stored one, unless you change the storage or the key ID.
+backups-secret-again = The storage or the key ID has changed, so enter the secret again.
+backups-field-keep = Retention in days
+backups-field-recordings = Include call recordings
+backups-destination-moved = The backups at the previous destination will not expire. Delete them yourself, because they contain customer data.
+backups-save = Save and test
+backups-saved-untested = The destination was saved. { $failure }
+backups-test = Test connection
+backups-test-passed = The connection test passed.
+backups-remove = Remove destination
+backups-remove-effect = Off-site backups stop, and the secret is deleted. The existing backups stay at the destination and will not expire: delete them yourself.
