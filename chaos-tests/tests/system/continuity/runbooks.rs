@@ -52,7 +52,7 @@ impl Workload<'_, '_> {
         Backups { older_url, older_ms, older_done_ms, newer_ms }
     }
 
-    /// Follows "Restore a backup" in `docs/recovery.md`.
+    /// Follows "Restore" and "After a restore" in `docs/operate/backups.md`.
     pub fn restore(self, first: Site, backups: Backups, lost_ms: u64) {
         let centre = self.centre;
         for site in [first].into_iter().chain(first.others()) {

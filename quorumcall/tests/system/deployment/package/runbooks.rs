@@ -3,9 +3,12 @@
 use super::Machine;
 use crate::deployment::s3::storage::{ACCESS_KEY, ObjectStorage, SECRET_KEY, in_network_of};
 
-/// Sets up the backup timer as `deploy/README.md` describes, and diagnoses the services.
+const REFERENCE: &str = include_str!("../../../../../docs/reference/backups.md");
+
+/// Sets up the backup timer as the reference describes, and diagnoses the services.
 pub(super) fn back_up_and_diagnose(machine: &Machine) {
-    let mut blocks = include_str!("../../../../../deploy/README.md").split("```\n");
+    back_up_automatically(machine, "/var/lib/quorumcall");
+    let mut blocks = REFERENCE.split("```\n");
     let set_up = blocks.find(|it| it.starts_with("install -m 0700 -d -o quorumcall-backup"));
     machine.run(&format!(
         "cd $(mktemp -d)
@@ -15,6 +18,7 @@ pub(super) fn back_up_and_diagnose(machine: &Machine) {
         set_up.expect("the guide contains the commands")
     ));
     machine.run("grep -q '^#safeguards' /var/lib/quorumcall-erased/*.txt");
+    machine.run("grep -aq ^QC-ENCR /var/lib/quorumcall-backup/*.qc");
     let log = machine.run("journalctl --sync && journalctl -u quorumcall-backup");
     assert!(log.contains("/var/lib/quorumcall-backup/"), "{log}");
     back_up_to_s3(machine);
@@ -27,12 +31,29 @@ pub(super) fn back_up_and_diagnose(machine: &Machine) {
     machine.wait_for_leader_pid();
 }
 
-/// Redirects the backup service to S3 as `docs/operate/backups.md` describes.
+/// Checks that the node in `data` can back up to its own directory and to `/mnt`, in its sandbox.
+pub(super) fn back_up_automatically(machine: &Machine, data: &str) {
+    machine.run(&format!(
+        "cd $(mktemp -d)
+         export QUORUMCALL_IDENTITY={data}/operator.identity
+         install -d -o quorumcall /mnt/backups
+         quorumcall config export >centre.toml
+         printf '[backup]\\ndestination = \"/mnt/backups\"\\n' >>centre.toml
+         quorumcall apply -f centre.toml --yes --reason test
+         quorumcall snapshot test
+         quorumcall snapshot now
+         quorumcall snapshot key >key
+         quorumcall snapshot inspect {data}/backups --passphrase-file key
+         quorumcall snapshot inspect /mnt/backups --passphrase-file key"
+    ));
+}
+
+/// Redirects the backup service to S3 as the reference describes.
 fn back_up_to_s3(machine: &Machine) {
     let (dir, init) = (machine.root.join("srv/s3"), &machine.init);
     let storage =
         ObjectStorage::start_in(&dir, Some(init.clone()), |weed| in_network_of(init, weed));
-    let mut blocks = include_str!("../../../../../docs/operate/backups.md").split("```");
+    let mut blocks = REFERENCE.split("```");
     let settings =
         blocks.find_map(|it| it.strip_prefix("ini\n")).expect("the guide has the settings");
     std::fs::write(machine.root.join("root/override.conf"), settings).unwrap();

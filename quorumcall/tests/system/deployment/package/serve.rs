@@ -1,6 +1,6 @@
 //! The unit for `quorumcall serve`, in its sandbox.
 
-use super::{Machine, asterisk, build_packages, minimal_debian, wait_for};
+use super::{Machine, asterisk, build_packages, minimal_debian, runbooks, wait_for};
 
 #[test]
 #[ignore = "slow: `chaos-tests/before-release` runs it"]
@@ -30,6 +30,7 @@ fn unit_serves_a_site_and_restarts_it() {
     assert!(
         machine.run(&format!("quorumcall queue list --identity {identity}")).contains("support")
     );
+    runbooks::back_up_automatically(&machine, "/var/lib/quorumcall-site/node");
 
     machine.run("apt-get purge --yes quorumcall");
     machine.run(&format!("test -e {identity} && ! systemctl is-active quorumcall-serve"));
