@@ -27,8 +27,8 @@ pub fn parse_resettable_result(code: &str) -> Option<RowResult> {
     RESETTABLE_RESULTS.iter().copied().find(|result| result_code(*result) == code)
 }
 
-/// Gives the campaign's `consent` to the rows without their own, and adds the column if necessary.
-/// Rows that refuse calls do not get it.
+/// Gives each row without its own consent the campaign's basis at the row's latest attempt, or else
+/// the current `consent`, and adds the column if necessary. Rows that refuse calls get none.
 pub fn fill_consent(part: &mut ListCampaignRowsResponse, consent: &str) {
     let Some(list) = &mut part.list else { return };
     let stored =
@@ -38,13 +38,15 @@ pub fn fill_consent(part: &mut ListCampaignRowsResponse, consent: &str) {
             list.columns.push(CONSENT_ATTRIBUTE.into());
             list.columns.len() - 1
         });
-    for row in &mut list.rows {
+    for (row, progress) in list.rows.iter_mut().zip(&part.progress) {
         row.values.resize(list.columns.len(), String::new());
         if row.values[column].is_empty()
             && !row.number.is_empty()
             && !stored.is_refusal(&row.values)
         {
-            row.values[column] = consent.into();
+            let former =
+                progress.former_consent.and_then(|at| part.former_consents.get(at as usize));
+            row.values[column] = former.map_or(consent, String::as_str).into();
         }
     }
 }

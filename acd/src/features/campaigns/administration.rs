@@ -19,6 +19,7 @@ use crate::channel::Channel;
 use crate::codec::stored::{malformed, missing};
 use crate::config::limit;
 use crate::ids::{CampaignId, PrincipalId, PromptId, QueueId, Revision};
+use crate::level;
 use crate::limits::DURATION_MAX;
 use crate::rejection::Rejection;
 use crate::state::centre::Centre;
@@ -103,6 +104,7 @@ impl Centre {
             pending_erasure: 0,
             reserved: Vec::new(),
             rejection_runs: Vec::new(),
+            former_consents: Vec::new(),
             progress,
             dialled: NumberIndex::default(),
         };
@@ -152,7 +154,16 @@ impl Centre {
             return Err(Rejection::InvalidConfig { what: "a campaign's time zone cannot change" });
         }
         self.check_campaign_settings(&settings, campaign.created)?;
-        self.revise_campaign(id)?.settings = settings;
+        let retires_consent = settings.consent != campaign.settings.consent
+            && campaign.progress.untried_from() > 0
+            && self.supports_level(level::CAMPAIGN_SAFEGUARDS);
+        let changes = campaign.former_consents.len() + usize::from(retires_consent);
+        limit("changes of a campaign's consent", changes, limits::CONSENT_CHANGES_MAX)?;
+        let campaign = self.revise_campaign(id)?;
+        let former = core::mem::replace(&mut campaign.settings, settings);
+        if retires_consent {
+            campaign.former_consents.push(former.consent.unwrap_or_default());
+        }
         // The new hours or end may no longer allow these calls.
         self.withdraw_previews(|it| it.id == *id);
         Ok(())

@@ -1,5 +1,6 @@
 //! A campaign, its retry rules and its abandonment guard.
 
+use alloc::string::String;
 use alloc::vec::Vec;
 
 use proto::stored::v1::{CampaignDay, CampaignSettings, DialMode, RejectionRun, RowResult};
@@ -39,6 +40,8 @@ pub struct Campaign {
     pub progress: Progress,
     /// The rejected calls and the suspension of each site whose latest calls were rejected.
     pub rejection_runs: Vec<RejectionRun>,
+    /// The earlier bases of consent, oldest first. Empty text stands for none.
+    pub former_consents: Vec<String>,
     /// The rows that have had an attempt, by number.
     pub(super) dialled: NumberIndex,
 }
@@ -76,6 +79,15 @@ impl Campaign {
             R::Reached | R::Converted | R::InvalidNumber | R::DoNotCall | R::Erased => None,
             R::InProgress | R::Unspecified => None,
         }
+    }
+
+    /// Returns the index in [`Self::former_consents`] of the basis of the latest attempt at `row`, or
+    /// `None` if the current basis applies.
+    pub fn former_consent(&self, row: u32) -> Option<u32> {
+        let state = self.progress.get(row)?;
+        let index = self.progress.consent_index(row);
+        let is_dialled = state.attempts > 0 || state.result == RowResult::InProgress;
+        (is_dialled && (index as usize) < self.former_consents.len()).then_some(index)
     }
 
     fn first_minute(&self) -> LogTime {

@@ -178,6 +178,7 @@ impl Centre {
             return Ok(Reply::Done);
         }
         campaign.set_result(order.row, RowResult::InProgress, false, now);
+        campaign.progress.set_consent_index(order.row, campaign.former_consents.len() as u32);
         campaign.on_attempt_started(&site_id, order.row, now);
         self.record_attempt(order.number.as_str());
         self.index_dialled_row(id, order.row, order.number.as_str());

@@ -52,3 +52,5 @@ pub const EXTENDED_PARTS_MAX: usize = 2_000;
 pub const MACHINE_ERROR_PERMILLE_MAX: u32 = 500;
 /// Maximum number of numbers in one request to stop stored rows.
 pub const REFUSED_NUMBERS_MAX: usize = 250_000;
+/// Maximum number of changes of a campaign's basis of consent after its first attempt.
+pub const CONSENT_CHANGES_MAX: usize = 100;

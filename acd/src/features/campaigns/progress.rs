@@ -11,6 +11,9 @@ use crate::table::HashMode;
 /// The number of rows that are allocated, shared with snapshots, and stored together.
 pub(super) const CHUNK_ROWS: usize = 1_024;
 const MINUTE_MAX: u32 = (1 << 20) - 1;
+/// The number of low bits that hold the cause in a row's attempt details.
+const CAUSE_BITS: u32 = 19;
+const CAUSE_MASK: u32 = (1 << CAUSE_BITS) - 1;
 
 /// What has happened to one row.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -55,8 +58,9 @@ pub struct Progress {
     rows: u32,
     /// Chunks without a tried row are absent.
     pub(super) chunks: BTreeMap<u32, Arc<[u32; CHUNK_ROWS]>>,
-    /// The packed cause of each row's latest call, or 0. Chunks without any cause are absent.
-    pub(super) causes: BTreeMap<u32, Arc<[u32; CHUNK_ROWS]>>,
+    /// The details of each row's latest attempt: its cause, and above that the index of its basis of
+    /// consent. Chunks of zeros are absent.
+    pub(super) details: BTreeMap<u32, Arc<[u32; CHUNK_ROWS]>>,
     /// The number of rows by their low byte, which holds the result and the attempts.
     counts: [u32; 256],
     /// The wrapping sum of the rows' hashes.
@@ -70,7 +74,7 @@ fn row_hash(row: u32, bits: u32) -> u128 {
     }
 }
 
-fn cause_hash(row: u32, bits: u32) -> u128 {
+fn details_hash(row: u32, bits: u32) -> u128 {
     // The inverted index keeps the input apart from those of `row_hash`.
     match bits {
         0 => 0,
@@ -78,16 +82,11 @@ fn cause_hash(row: u32, bits: u32) -> u128 {
     }
 }
 
-pub(super) fn unpack_cause(bits: u32) -> Option<DialCause> {
-    let fault = (bits & 3).cast_signed();
-    (bits != 0).then_some(DialCause { sip_status: bits >> 9, q850_cause: bits >> 2 & 127, fault })
-}
-
 impl Progress {
     pub(super) fn new(rows: u32) -> Self {
         let mut counts = [0; 256];
         counts[RowState::PENDING as usize] = rows;
-        Self { rows, chunks: BTreeMap::new(), causes: BTreeMap::new(), counts, sum: 0 }
+        Self { rows, chunks: BTreeMap::new(), details: BTreeMap::new(), counts, sum: 0 }
     }
 
     /// Adds pending rows.
@@ -128,22 +127,44 @@ impl Progress {
 
     /// Returns how the latest call to `row` ended, if it was unanswered and its cause is known.
     pub fn cause(&self, row: u32) -> Option<DialCause> {
-        unpack_cause(self.causes.get(&(row / CHUNK_ROWS as u32))?[row as usize % CHUNK_ROWS])
+        let bits = self.details_of(row) & CAUSE_MASK;
+        let (sip_status, q850_cause, fault) =
+            (bits >> 9, bits >> 2 & 127, (bits & 3).cast_signed());
+        (bits != 0).then_some(DialCause { sip_status, q850_cause, fault })
     }
 
     pub(super) fn set_cause(&mut self, row: u32, cause: Option<DialCause>) {
-        if self.cause(row) == cause {
+        let new = cause.map_or(0, |it| it.sip_status << 9 | it.q850_cause << 2 | it.fault() as u32);
+        self.set_details(row, self.details_of(row) & !CAUSE_MASK | new);
+    }
+
+    /// Returns how often the basis of consent had changed before the latest attempt at `row`.
+    pub(super) fn consent_index(&self, row: u32) -> u32 {
+        self.details_of(row) >> CAUSE_BITS
+    }
+
+    pub(super) fn set_consent_index(&mut self, row: u32, index: u32) {
+        self.set_details(row, index << CAUSE_BITS | self.details_of(row) & CAUSE_MASK);
+    }
+
+    fn details_of(&self, row: u32) -> u32 {
+        let chunk = self.details.get(&(row / CHUNK_ROWS as u32));
+        chunk.map_or(0, |chunk| chunk[row as usize % CHUNK_ROWS])
+    }
+
+    pub(super) fn set_details(&mut self, row: u32, new: u32) {
+        if self.details_of(row) == new {
             return;
         }
-        let new = cause.map_or(0, |it| it.sip_status << 9 | it.q850_cause << 2 | it.fault() as u32);
         let at = row / CHUNK_ROWS as u32;
-        let chunk = self.causes.entry(at).or_insert_with(|| Arc::new([0; CHUNK_ROWS]));
+        let chunk = self.details.entry(at).or_insert_with(|| Arc::new([0; CHUNK_ROWS]));
         let old = core::mem::replace(&mut Arc::make_mut(chunk)[row as usize % CHUNK_ROWS], new);
         // Backwards, because a reset clears the rows in ascending order.
         if new == 0 && chunk.iter().rev().all(|bits| *bits == 0) {
-            self.causes.remove(&at);
+            self.details.remove(&at);
         }
-        self.sum = self.sum.wrapping_sub(cause_hash(row, old)).wrapping_add(cause_hash(row, new));
+        self.sum =
+            self.sum.wrapping_sub(details_hash(row, old)).wrapping_add(details_hash(row, new));
     }
 
     /// Counts the rows whose result and number of attempts satisfy `predicate`, in constant time.
@@ -159,10 +180,10 @@ impl Progress {
         }
         let rows =
             self.chunks.iter().flat_map(|(at, it)| (at * CHUNK_ROWS as u32..).zip(it.iter()));
-        let causes =
-            self.causes.iter().flat_map(|(at, it)| (at * CHUNK_ROWS as u32..).zip(it.iter()));
+        let details =
+            self.details.iter().flat_map(|(at, it)| (at * CHUNK_ROWS as u32..).zip(it.iter()));
         let rows = rows.map(|(row, bits)| row_hash(row, *bits));
-        let causes = causes.map(|(row, bits)| cause_hash(row, *bits));
-        out.u128(rows.chain(causes).fold(0, u128::wrapping_add));
+        let details = details.map(|(row, bits)| details_hash(row, *bits));
+        out.u128(rows.chain(details).fold(0, u128::wrapping_add));
     }
 }

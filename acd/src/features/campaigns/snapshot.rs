@@ -8,7 +8,7 @@ use proto::stored::v1::snapshot_item::Item;
 use proto::stored::v1::{self, RowResult};
 
 use super::number_index::NumberIndex;
-use super::progress::{CHUNK_ROWS, unpack_cause};
+use super::progress::CHUNK_ROWS;
 use super::{CallListPart, Campaign, CampaignCall, Campaigns, RowState, limits};
 use crate::asset::Asset;
 use crate::codec::stored::{Stored, malformed, stored_messages, unknown_enum_value};
@@ -49,6 +49,7 @@ impl From<&Campaign> for v1::Campaign {
             pending_erasure: campaign.pending_erasure,
             reserved: campaign.reserved.to_stored(),
             rejection_runs: campaign.rejection_runs.clone(),
+            former_consents: campaign.former_consents.clone(),
         }
     }
 }
@@ -59,7 +60,7 @@ pub(super) fn write(state: &Campaigns, kind: ItemKind, out: &mut impl FnMut(Item
         ItemKind::CampaignProgress => {
             for (id, campaign) in &state.by_id {
                 for (&chunk, rows) in &campaign.progress.chunks {
-                    let causes = campaign.progress.causes.get(&chunk);
+                    let causes = campaign.progress.details.get(&chunk);
                     let causes = causes.map(|causes| causes.to_vec()).unwrap_or_default();
                     let (campaign, rows) = (id.to_string(), rows.to_vec());
                     out(Item::CampaignProgress(v1::CampaignProgress {
@@ -107,7 +108,7 @@ pub(super) fn restore(centre: &mut Centre, item: Item) -> Result<ItemKey, Reject
                 progress.update(row, |state| *state = RowState::unpack(bits));
             }
             for (row, bits) in (first..).zip(causes) {
-                progress.set_cause(row, unpack_cause(bits));
+                progress.set_details(row, bits);
             }
             Ok(ItemKey::Text(format!("{campaign} {chunk:010}")))
         }
@@ -158,6 +159,7 @@ fn restore_campaign(centre: &mut Centre, stored: v1::Campaign) -> Result<ItemKey
         days: stored.days,
         pending_erasure: stored.pending_erasure,
         rejection_runs: stored.rejection_runs,
+        former_consents: stored.former_consents,
         dialled: NumberIndex::default(),
         reserved: Stored::from_stored(stored.reserved, "Campaign.reserved")?,
     };

@@ -211,14 +211,29 @@ fn export_is_safe_in_spreadsheets_and_can_be_imported() {
         attempts: 2,
         at_ms: Some(120_000),
         cause,
+        former_consent: None,
     }];
-    let (mut part, mut csv) = (ListCampaignRowsResponse { list, progress }, Vec::new());
+    let mut part = ListCampaignRowsResponse { list, progress, ..Default::default() };
+    let mut csv = Vec::new();
     fill_consent(&mut part, "contract");
     write_results_csv(&part, true, &mut csv).expect("writable");
     let expected = "\u{feff}line,number,result,attempts,result_at,time_zone,'=note,consent,sip_status,q850_cause\r\n\
         2,'+380671234567,no-answer,2,1970-01-01T00:01:00Z,,'=1+1\u{fffd},contract,480,19\r\n";
     assert_eq!(String::from_utf8_lossy(&csv), expected);
     assert_eq!(read(csv).parts[0].rows[0].number, "+380671234567");
+}
+
+#[test]
+fn export_gives_each_row_the_basis_of_its_latest_attempt() {
+    let list = read("phone\n0671234567\n0671234568\n0671234569").parts.pop();
+    let progress = [Some(0), Some(1), None]
+        .map(|former_consent| Progress { former_consent, ..Progress::default() })
+        .into();
+    let former_consents = vec!["web form".to_owned(), String::new()];
+    let mut part = ListCampaignRowsResponse { list, progress, former_consents };
+    fill_consent(&mut part, "contract");
+    let rows = part.list.expect("a list").rows;
+    assert!(rows.iter().map(|row| &*row.values[0]).eq(["web form", "", "contract"]), "{rows:?}");
 }
 
 proptest! {

@@ -162,6 +162,7 @@ campaign-limit-all-rows = rows of all campaigns
 campaign-limit-campaigns = campaigns
 campaign-limit-conversions = conversion dispositions
 campaign-limit-retries = retry dispositions
+campaign-limit-consent-changes = changes of a campaign's consent
 campaign-limit-parts = parts of a list
 campaign-limit-rows = rows of a list
 campaign-list-empty = no campaigns

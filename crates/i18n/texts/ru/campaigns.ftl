@@ -162,6 +162,7 @@ campaign-limit-all-rows = строки всех кампаний
 campaign-limit-campaigns = кампании
 campaign-limit-conversions = коды конверсии
 campaign-limit-retries = коды повтора
+campaign-limit-consent-changes = изменения основания согласия в кампании
 campaign-limit-parts = части списка
 campaign-limit-rows = строки списка
 campaign-list-empty = кампаний нет

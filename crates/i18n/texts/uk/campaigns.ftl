@@ -162,6 +162,7 @@ campaign-limit-all-rows = рядки всіх кампаній
 campaign-limit-campaigns = кампанії
 campaign-limit-conversions = коди конверсії
 campaign-limit-retries = коди повтору
+campaign-limit-consent-changes = зміни підстави згоди в кампанії
 campaign-limit-parts = частини списку
 campaign-limit-rows = рядки списку
 campaign-list-empty = кампаній немає

@@ -32,6 +32,36 @@ fn row_is_dialled_once_and_its_record_is_the_evidence() {
 }
 
 #[test]
+fn row_keeps_the_basis_of_consent_of_its_latest_attempt() {
+    let set_consent = |s: &mut Scene, consent: Option<&str>| {
+        let consent = consent.map(String::from);
+        let settings = CampaignSettings { consent, ..campaign(s).settings.clone() }.into();
+        s.apply_ok(
+            "olena",
+            CampaignCommand::Configure { campaign: id(), settings, revision: None },
+        );
+    };
+    let attempt = |s: &mut Scene, row| {
+        let call = dial(s, row, false);
+        fail(s, &call, BridgeFailure::CustomerBusy);
+    };
+    let mut s = scene(DialMode::Progressive);
+    set_consent(&mut s, Some("web form"));
+    attempt(&mut s, 0);
+    attempt(&mut s, 1);
+    set_consent(&mut s, None);
+    attempt(&mut s, 2);
+    set_consent(&mut s, Some("survey"));
+    s.advance(Millis::minutes(20));
+    attempt(&mut s, 1);
+    s.centre = restored(&s.centre);
+    assert_eq!(campaign(&s).former_consents, ["web form", ""]);
+    let bases = [0, 1, 2, 3].map(|row| campaign(&s).former_consent(row));
+    assert_eq!(bases, [Some(0), None, Some(1), None]);
+    assert_eq!(campaign(&s).progress.cause(1), None);
+}
+
+#[test]
 fn retries_keep_their_delay_and_the_daily_and_total_limits() {
     let mut s = scene(DialMode::Progressive);
     for (too_early, enough) in [(14, 2), (60, 24 * 60), (3 * 24 * 60, 0)] {

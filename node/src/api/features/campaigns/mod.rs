@@ -328,6 +328,7 @@ impl<RT: AsyncRuntime> Campaigns for CampaignService<RT> {
             let first: u32 = campaign.list[..part as usize].iter().map(|it| it.rows).sum();
             let describe = |(at, row): (u32, RowState)| Progress {
                 cause: campaign.progress.cause(at),
+                former_consent: campaign.former_consent(at),
                 result: row.result.into(),
                 attempts: row.attempts,
                 at_ms: (row.result != RowResult::Pending).then(|| campaign.result_time(row).0),
@@ -338,6 +339,7 @@ impl<RT: AsyncRuntime> Campaigns for CampaignService<RT> {
             Ok(api::ListCampaignRowsResponse {
                 progress: rows.map(describe).collect(),
                 list: Some(list),
+                former_consents: campaign.former_consents.clone(),
             })
         };
         Ok(Response::new(compute::<RT, _>(respond).await?))
