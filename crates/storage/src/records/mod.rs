@@ -34,6 +34,7 @@ mod orphans;
 mod positions;
 mod search;
 mod segments;
+mod settled_periods;
 mod sorted;
 #[cfg(test)]
 mod tests;

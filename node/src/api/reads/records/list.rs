@@ -251,7 +251,7 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
                         unreached.is_open(logged, |it| Ok(is_settled(&view.amendments(it)?)))
                     };
                     settled
-                        .for_board(board)
+                        .for_board(board, &records)
                         .read_page(&records, &recent, wanted, is_open, contact_at)?
                 } else {
                     let mut failure = None;

@@ -2,14 +2,13 @@
 //!
 //! A contact that was served or dismissed never returns to the list. Each page therefore records
 //! the periods between the entries that it found, and later pages read only those entries and new
-//! records. The cache is local to a node, and is empty after a restart.
+//! records. The cache is local to a node, and is saved to its disk.
 
 use std::collections::BTreeMap;
 use std::ops::Range;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use acd::board::Board;
-use acd::config::NumberPlan;
 use acd::time::LogTime;
 use storage::StorageError;
 use storage::records::{FlagScope, LoggedRecord, RecordStore, SearchKey, cursor_at, cursor_time};
@@ -21,6 +20,8 @@ use crate::api::reads::service::pagination::{Page, PageRequest, read_page};
 const READS_PER_PAGE: usize = 5_000;
 /// The most periods that are remembered. There is about one per entry of the list.
 const PERIODS_MAX: usize = 200_000;
+/// The number of newly settled records at which the periods are saved.
+const UNSAVED_RECORDS_MAX: usize = 200;
 
 /// Disjoint periods of log time, as the end of each by its start.
 #[derive(Default)]
@@ -62,9 +63,12 @@ impl PeriodSet {
 
 /// The periods in which no record can be on the list of unserved customers.
 pub(crate) struct SettledPeriods {
-    /// The numbering plans under which the customers were compared.
-    plans: Vec<NumberPlan>,
+    /// The release that classified the contacts, and the numbering plans under which it compared
+    /// their customers.
+    definition: String,
     periods: Mutex<PeriodSet>,
+    /// The number of records that were settled since the periods were saved.
+    unsaved: Mutex<usize>,
 }
 
 /// A node's [`SettledPeriods`].
@@ -73,13 +77,18 @@ pub(crate) struct SettledPeriodsCache(Mutex<Option<Arc<SettledPeriods>>>);
 
 impl SettledPeriodsCache {
     /// Returns the periods that are valid for the numbering plans of `board`.
-    pub fn for_board(&self, board: &Board) -> Arc<SettledPeriods> {
+    pub fn for_board(&self, board: &Board, records: &RecordStore) -> Arc<SettledPeriods> {
         let (general, sites) = board.number_plans();
-        let plans: Vec<_> = general.into_iter().chain(sites).cloned().collect();
+        let plans: Vec<_> = general.into_iter().chain(sites).collect();
+        let definition = format!("{} {plans:?}", env!("CARGO_PKG_VERSION"));
         let mut current = self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        current.take_if(|it| it.plans != plans);
-        let new = || Arc::new(SettledPeriods { plans, periods: Mutex::default() });
-        current.get_or_insert_with(new).clone()
+        current.take_if(|it| it.definition != definition);
+        let load = || {
+            let saved = records.settled_periods(&definition).into_iter();
+            let periods = PeriodSet(saved.map(|period| (period.start, period.end)).collect());
+            Arc::new(SettledPeriods { definition, periods: periods.into(), unsaved: 0.into() })
+        };
+        current.get_or_insert_with(load).clone()
     }
 }
 
@@ -128,9 +137,11 @@ impl SettledPeriods {
             let position = |time| recent.partition_point(|logged| logged.timestamp < time);
             // Another page has the rest of the cursor's millisecond.
             let (mut open, mut failure) = (resumed.into_iter().collect::<Vec<_>>(), None);
+            let mut closed = 0;
             let mut visit = |logged: &LoggedRecord| -> Result<Option<T>, StorageError> {
                 reads += 1;
                 if !is_open(logged)? {
+                    closed += 1;
                     return Ok(None);
                 }
                 open.push(logged.timestamp);
@@ -153,10 +164,25 @@ impl SettledPeriods {
                 (Some(end), false) => from..end.min(to),
             };
             self.settle(read.start.max(complete.start)..read.end.min(complete.end), open);
+            self.save_if_due(records, closed);
             if next.is_some() {
                 return Ok((picked, next));
             }
             rest = if newest_first { rest.start..from } else { to..rest.end };
+        }
+    }
+
+    /// Counts `settled` further records, and saves the periods once a restart would repeat many reads.
+    fn save_if_due(&self, records: &RecordStore, settled: usize) {
+        // The lock also keeps concurrent pages from writing the file at once.
+        let mut unsaved = self.unsaved.lock().unwrap_or_else(PoisonError::into_inner);
+        *unsaved += settled;
+        if *unsaved >= UNSAVED_RECORDS_MAX {
+            *unsaved = 0;
+            let periods: Vec<_> = self.periods().0.iter().map(|(from, to)| *from..*to).collect();
+            if let Err(error) = records.save_settled_periods(&self.definition, &periods) {
+                tracing::warn!(%error, "failed to save the cache of unserved customers");
+            }
         }
     }
 
@@ -241,12 +267,12 @@ mod tests {
         let (all, board) = (abandoned_calls(600), Centre::new().board());
         let open = [1, 2, 3, 77, 300, 301, 450, 599];
         for on_disk in [0, 301, 500] {
-            let (_dir, store) = store_of(&all[..on_disk]);
             let recent: Vec<_> = all[on_disk..].iter().cloned().map(Arc::new).collect();
-            let (earlier, later) = ((&store, &recent[..500 - on_disk]), (&store, &recent[..]));
             for paging in [(1, true), (1, false), (3, true), (3, false), (100, true), (100, false)]
             {
-                let settled = SettledPeriodsCache::default().for_board(&board);
+                let (_dir, store) = store_of(&all[..on_disk]);
+                let (earlier, later) = ((&store, &recent[..500 - on_disk]), (&store, &recent[..]));
+                let settled = SettledPeriodsCache::default().for_board(&board, &store);
                 assert_eq!(list(&settled, earlier, paging, &open).0, open[..7], "{paging:?}");
                 assert_eq!(list(&settled, later, paging, &open).0, open, "{paging:?}");
                 // This also settles the milliseconds in which earlier pages ended.
@@ -259,10 +285,17 @@ mod tests {
     }
 
     #[test]
-    fn new_numbering_plan_empties_the_cache() {
-        let (cache, board) = (SettledPeriodsCache::default(), Centre::new().board());
-        let first = cache.for_board(&board);
-        assert!(Arc::ptr_eq(&first, &cache.for_board(&board)));
-        assert!(!Arc::ptr_eq(&first, &cache.for_board(&board_for_country("380"))));
+    fn cache_survives_a_restart_but_not_a_new_numbering_plan() {
+        let ((_dir, store), open) = (store_of(&abandoned_calls(600)), [3, 300]);
+        let reads = |cache: &SettledPeriodsCache, board: &Board| {
+            let (found, reads) =
+                list(&cache.for_board(board, &store), (&store, &[]), (100, true), &open);
+            assert_eq!(found, open);
+            reads
+        };
+        let (board, restarted) = (Centre::new().board(), SettledPeriodsCache::default());
+        assert_eq!(reads(&SettledPeriodsCache::default(), &board), 600);
+        assert!(reads(&restarted, &board) < 10);
+        assert_eq!(reads(&restarted, &board_for_country("380")), 600);
     }
 }
