@@ -253,3 +253,12 @@ impl Moment {
         })
     }
 }
+
+/// Returns whether `contact` belongs to `campaign`. Search for the campaign's id as text, and narrow
+/// the results with this, because a node matches text as a substring of any attribute.
+pub fn is_in_campaign(contact: &proto::api::v1::RecordedContact, campaign: &str) -> bool {
+    let attributes = contact.record.as_ref().map(|it| acd::text::Attributes::new(&it.attributes));
+    let own =
+        attributes.and_then(|it| it.ok()?.value(acd::features::campaigns::CAMPAIGN_ATTRIBUTE));
+    own.is_some_and(|own| own == campaign)
+}

@@ -45,6 +45,7 @@ reports-by-week = By week
 reports-all = All
 reports-filter-by = Interval
 reports-filter-queue = Queue
+reports-filter-campaign = Campaign
 reports-filter-site = Site
 reports-filter-team = Team
 reports-filter-agent = Agent

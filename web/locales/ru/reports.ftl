@@ -45,6 +45,7 @@ reports-by-week = По неделям
 reports-all = Все
 reports-filter-by = Интервал
 reports-filter-queue = Очередь
+reports-filter-campaign = Кампания
 reports-filter-site = Площадка
 reports-filter-team = Команда
 reports-filter-agent = Оператор

@@ -45,6 +45,7 @@ reports-by-week = За тижнями
 reports-all = Усі
 reports-filter-by = Інтервал
 reports-filter-queue = Черга
+reports-filter-campaign = Кампанія
 reports-filter-site = Майданчик
 reports-filter-team = Команда
 reports-filter-agent = Оператор

@@ -13,7 +13,7 @@ use acd::reply::Reply;
 use acd::time::LogTime;
 use axum::extract::{FromRequestParts, State};
 use client::ClientError;
-use hyper::header::{HeaderMap, HeaderValue, LOCATION};
+use hyper::header::{HeaderValue, LOCATION};
 use hyper::http::request::Parts;
 use hyper::{Response, StatusCode};
 use prost::Message;
@@ -30,7 +30,7 @@ use upstream::crm::{EnrichedContact, fingerprint};
 use upstream::discovery::CALL_TIMEOUT;
 use upstream::numbers::NumberPlan;
 
-use super::late_retries::{IdUse, find_record};
+use super::late_retries::find_record;
 use crate::cluster::request_context::RequestContext;
 use crate::protocol::parse::idempotency_key;
 use crate::protocol::problem::Problem;
@@ -240,7 +240,6 @@ pub(super) fn routes() -> Vec<Route> {
             )]),
         Route::put("/v1/contacts/{contact}", Access::Key, put_contact)
             .calls("Contacts/Enqueue")
-            .with_header(IdUse::HEADER)
             .with_docs(
                 "putContact",
                 "Enqueue a contact with the given ID (idempotent)",
@@ -284,7 +283,7 @@ async fn add_contact(
     Json(new): Json<NewContact>,
 ) -> Result<Response<Body>, Problem> {
     let id = format!("http-{}", context.key.derive(&key));
-    let enqueued = context.enqueue(&state, &id, IdUse::Unique, new).await?;
+    let enqueued = context.enqueue(&state, &id, new).await?;
     let mut response = json_with_status(StatusCode::CREATED, &PutIn::of(&id, &enqueued));
     if let Ok(location) = HeaderValue::try_from(format!("/v1/contacts/{id}")) {
         response.headers_mut().insert(LOCATION, location);
@@ -299,10 +298,9 @@ async fn put_contact(
     State(state): State<Arc<AppState>>,
     context: RequestContext,
     ResourceId(id): ResourceId,
-    headers: HeaderMap,
     Json(new): Json<NewContact>,
 ) -> Result<Response<Body>, Problem> {
-    let enqueued = context.enqueue(&state, &id, IdUse::of_put(&headers), new).await?;
+    let enqueued = context.enqueue(&state, &id, new).await?;
     if enqueued.replay_age.is_some_and(|age| age > RETRY_WINDOW) {
         return Err(Rejection::ContactOver { contact: ContactId::new(&id)? }.into());
     }
@@ -359,14 +357,11 @@ impl RequestContext {
         &self,
         state: &AppState,
         id: &str,
-        id_use: IdUse,
         new: NewContact,
     ) -> Result<EnqueueReply, Problem> {
         let (crm, written) = (&state.crm, new.enqueue_command(id));
         let new = normalise_numbers(written.clone(), &crm.numbers);
-        if id_use == IdUse::Unique
-            && let Some(record) = find_record(&state.nodes, &new).await
-        {
+        if let Some(record) = find_record(&state.nodes, &new).await {
             self.check_enqueue_permission().await?;
             return Ok(EnqueueReply::of_record(&record));
         }

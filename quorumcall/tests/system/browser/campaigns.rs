@@ -216,6 +216,9 @@ fn campaign_runs_from_a_spreadsheet_to_its_results() {
     assert!(!viewer.shows("Edit settings") && !viewer.shows("Export CSV"));
     viewer.click("link", "Show calls");
     viewer.wait_for_all(&["Bob Example"]);
+    // A part of the id matches as text, but is another campaign.
+    viewer.navigate(&format!("{}/contacts?campaign=renewal", centre.gateway.web_app_url));
+    viewer.wait_for_all(&["No contacts found"]);
 
     olena.set_language(Language::Ukrainian);
     olena.find("button", "Resume");

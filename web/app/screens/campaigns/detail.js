@@ -194,8 +194,7 @@ export function showCampaign(context, id) {
   function render(campaign) {
     const {label, tone, advice} = activityOf(campaign)
     const href = urlOf('/contacts', {
-      channel: 'outgoing',
-      text: id,
+      campaign: id,
       from: campaign.created_at && dayOf(campaign.created_at),
     })
     const resultActions = [

@@ -71,6 +71,7 @@ function filterBar({filters, team, period, directory}, signal) {
       filter('agent', filters.agent, directory.options('agent')),
       filter('disposition', filters.disposition, directory.options('disposition')),
       filters.channel && filter('channel', filters.channel, channelOptions()),
+      filters.campaign && filter('campaign', filters.campaign, []),
       filters.site && filter('site', filters.site, directory.options('site')),
       filters.counted_as &&
         button(describeCode('figure', filters.counted_as), {

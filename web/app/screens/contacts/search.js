@@ -15,6 +15,7 @@ const API_FILTERS = [
   'channel',
   'outcome',
   'disposition',
+  'campaign',
   'counted_as',
   'repeat_days',
   'call_back',

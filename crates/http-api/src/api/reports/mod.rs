@@ -20,7 +20,7 @@ use client::ClientError;
 use client::counters::ReportRow;
 use client::labels::{all, counted_as};
 use client::period::ReportPeriod;
-use client::record::Amendment;
+use client::record::{Amendment, is_in_campaign};
 use hyper::{Response, StatusCode};
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
@@ -295,6 +295,7 @@ pub(super) fn routes() -> Vec<Route> {
                     "Only contacts whose attributes or notes contain all these words or word \
                      fragments, such as `refund 4567`.",
                 ),
+                Parameter::text("campaign", "Only the attempts of this campaign."),
                 Parameter::text("disposition", "Filter by the last disposition that an agent set."),
                 EXPORT,
                 NEWEST_FIRST,
@@ -417,9 +418,12 @@ async fn search_records(
     }
     let now_ms = page.freshness.as_ref().map_or(0, |it| it.now_ms);
     let period = ReportPeriod::elapsed(request.from_ms, request.to_ms, now_ms);
+    let campaign = query.text("campaign");
+    let contacts =
+        page.contacts.iter().filter(|it| campaign.is_none_or(|id| is_in_campaign(it, id)));
     let list = ClosedContacts {
         period: if request.counted_as.is_some() { period.in_whole_intervals() } else { period },
-        contacts: page.contacts.iter().filter_map(ClosedContact::of).collect(),
+        contacts: contacts.filter_map(ClosedContact::of).collect(),
         stranded: page.live.iter().filter_map(StrandedContact::of).collect(),
         next: page.next.clone(),
         incomplete: page.incomplete,

@@ -199,6 +199,8 @@ pub(super) fn records_request(query: &Query) -> Result<api::ListRecordsRequest, 
     let repeat_days = parse_days(query, "repeat_days", REPEAT_DAYS_MAX)?;
     // Generated clients always send the documented default, even where no window applies.
     let repeat_days = repeat_days.filter(|days| *days != REPEAT_DAYS).or(usual_days);
+    let campaign = parse_id(query, "campaign", acd::ids::CampaignId::new)?;
+    let text = query.text("text").map(str::to_owned).into_iter().chain(campaign);
     Ok(api::ListRecordsRequest {
         queue: parse_id(query, "queue", QueueId::new)?,
         agent: parse_id(query, "agent", AgentId::new)?,
@@ -213,7 +215,7 @@ pub(super) fn records_request(query: &Query) -> Result<api::ListRecordsRequest, 
         counted_as: counted_as.map(Into::into),
         repeat_days,
         newest_first: query.parse_bool("newest_first")?,
-        text: query.text("text").map(str::to_owned),
+        text: text.reduce(|words, campaign| format!("{words} {campaign}")),
         disposition: query.text("disposition").map(str::to_owned),
         ..api::ListRecordsRequest::default()
     })

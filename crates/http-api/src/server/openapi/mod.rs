@@ -20,10 +20,8 @@ use crate::routing::{Access, Header, Route};
 static DOCUMENT: LazyLock<String> = LazyLock::new(|| document().to_string().replace(r"\n", " "));
 
 const API_DESCRIPTION: &str = "HTTP API of a multi-site contact centre. If a request gets no response, or status 503 or \
-     504, retry it unchanged: retries are idempotent until five minutes after the contact \
-     closes, or until 100,000 more contacts have closed. After that, or with a renewed API key, \
-     a retried `POST` enqueues the contact again, and so does a late `PUT`. Job queues that \
-     retry for hours should use `PUT` with their own ID, and check with `GET` first.";
+     504, retry it unchanged: retries are idempotent for as long as the contact's record \
+     exists. With a renewed API key, a retried `POST` enqueues the contact again.";
 const SESSION_DESCRIPTION: &str = "Session cookie of a user signed in to the gateway's web app. It allows reads and changes to \
      agent states. The cookie is named `__Secure-qc_session` with gateways at several sites, and \
      `qc_session` without HTTPS.";

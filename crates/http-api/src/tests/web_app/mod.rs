@@ -420,26 +420,28 @@ async fn retry_gets_first_response_and_late_put_is_rejected() {
 }
 
 #[tokio::test]
-async fn record_deduplicates_only_a_unique_id_with_the_same_attributes() {
+async fn record_deduplicates_a_request_with_the_same_queue_and_attributes() {
     let key = "Authorization: Bearer qc_aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa\r\n";
     let ticket = stored::Attribute { name: "ticket".to_owned(), value: "1".to_owned() };
     let attributes = stored::Attributes { items: vec![ticket] };
     let gateway = Gateway::start().await;
     gateway.node.keep_record(stored::ContactRecord {
         contact: "t-1".to_owned(),
+        queue: "billing".to_owned(),
+        way: vec![stored::Moment {
+            what: Some(stored::moment::What::Enqueued("support".to_owned())),
+            ..Default::default()
+        }],
         attributes: prost::Message::encode_to_vec(&attributes).into(),
         ..Default::default()
     });
-    let unique = format!("{key}If-None-Match: *\r\n");
-    for (headers, ticket, expected) in [
-        (unique.as_str(), "1", (409, Some("contact-over"))),
-        (unique.as_str(), "2", (200, None)),
-        // The customer has written to the ticket again.
-        (key, "1", (200, None)),
+    for (queue, ticket, expected) in [
+        ("support", "1", (409, Some("contact-over"))),
+        ("support", "2", (200, None)),
+        ("billing", "1", (200, None)),
     ] {
-        let new =
-            json!({ "queue": "support", "channel": "email", "attributes": { "ticket": ticket } });
-        let answer = gateway.send("PUT /v1/contacts/t-1", headers, &new.to_string()).await;
+        let new = json!({ "queue": queue, "channel": "email", "attributes": { "ticket": ticket } });
+        let answer = gateway.send("PUT /v1/contacts/t-1", key, &new.to_string()).await;
         let (status, body) = (answer.status, answer.json().await);
         assert_eq!((status, body["code"].as_str()), expected, "ticket {ticket}");
     }
@@ -448,7 +450,8 @@ async fn record_deduplicates_only_a_unique_id_with_the_same_attributes() {
     let new = json!({ "queue": "support", "channel": "email" }).to_string();
     let first = gateway.send("POST /v1/contacts", &headers, &new).await.json().await;
     let contact = first["contact"].as_str().expect("an id").to_owned();
-    gateway.node.keep_record(stored::ContactRecord { contact, ..Default::default() });
+    let queue = "support".to_owned();
+    gateway.node.keep_record(stored::ContactRecord { contact, queue, ..Default::default() });
     let retry = gateway.send("POST /v1/contacts", &headers, &new).await.json().await;
     assert_eq!((first["over"].as_bool(), retry["over"].as_bool()), (None, Some(true)));
 }

@@ -9,7 +9,6 @@ mod script_columns;
 use std::io::Write;
 use std::mem;
 
-use acd::features::campaigns::CAMPAIGN_ATTRIBUTE;
 use acd::features::ivr::PATH_ATTRIBUTE;
 use acd::ids::{AgentId, CampaignId, QueueId, SiteId};
 use acd::text::Notes;
@@ -39,7 +38,7 @@ use crate::output::{
 };
 use crate::records::clock::{CentreClock, TimeArgs};
 use crate::records::hit::SearchHit;
-use crate::records::record::{Attribute, Record, attributes};
+use crate::records::record::{Attribute, Record};
 use crate::records::report_args::{FileArgs, parse_interval};
 use crate::records::search_results::FindOutput;
 use crate::terminal::Terminal;
@@ -205,13 +204,9 @@ impl ContactsArgs {
         }
     }
 
-    /// Returns whether `contact` passes `--campaign`. The node matches the id only as a substring
-    /// of any attribute.
+    /// Returns whether `contact` passes `--campaign`.
     fn matches_campaign(&self, contact: &api::RecordedContact) -> bool {
-        self.campaign.as_ref().is_none_or(|campaign| {
-            let mut all = contact.record.iter().flat_map(|record| attributes(&record.attributes));
-            all.any(|it| it.name == CAMPAIGN_ATTRIBUTE && it.value == campaign.as_str())
-        })
+        self.campaign.as_ref().is_none_or(|id| client::record::is_in_campaign(contact, id.as_str()))
     }
 
     /// Returns the period that a query from `from_ms` to `to_ms` covers at `now_ms`.
