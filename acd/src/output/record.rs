@@ -36,6 +36,8 @@ pub const LEFT_FLOW_ATTRIBUTE: &str = "left_flow";
 pub const LEFT_FLOW_ABANDONED: &str = "abandoned";
 /// The suffix that makes a call's id the id of its record with [`LEFT_FLOW_ATTRIBUTE`].
 pub const LEFT_FLOW_SUFFIX: &str = ".flow";
+/// The contact attribute that marks a caller who hung up during a queue's greeting.
+pub const LEFT_GREETING_ATTRIBUTE: &str = "left_greeting";
 
 /// Reason why a contact was rejected on arrival.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

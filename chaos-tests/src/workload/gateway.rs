@@ -1,7 +1,9 @@
-//! Simulated gateway whose PBX fails and recovers. An operator changes its numbers, and sometimes
-//! retires it.
+//! Simulated gateway whose PBX fails and recovers. An operator changes its numbers and the backup
+//! settings, and sometimes retires it.
 
 use acd::command::{Command, ConfigCommand, Put};
+use acd::features::backups::limits::KEEP_DEFAULT;
+use acd::features::backups::{BackupCommand, BackupSettings};
 use acd::features::channels::{ChannelConfig, ChannelKind, PhoneChannel};
 use acd::features::service_health::limits::REPORT_INTERVAL;
 use acd::features::service_health::{ServiceHealthCommand, ServiceKind, ServiceState};
@@ -26,6 +28,7 @@ pub(super) async fn run_gateway<T: Transport, RT: AsyncRuntime>(mut client: Clie
             site: site.to_string(),
             services: vec![ServiceReport { kind, name, state, ..Default::default() }],
             relay: true,
+            feature_level: acd::level::LATEST,
             ..Default::default()
         };
         let at = client.rng.below(64) as usize;
@@ -42,7 +45,21 @@ pub(super) async fn run_gateway<T: Transport, RT: AsyncRuntime>(mut client: Clie
         if is_failing && client.phase() == Phase::Busy {
             let submission = client.admin_submission(&plan.admin, route_number(at % 4));
             let _ = client.submit_once::<RT>(at, submission).await;
+        } else if client.phase() == Phase::Busy {
+            let submission = client.admin_submission(&plan.admin, manage_backups(at % 4));
+            let _ = client.submit_once::<RT>(at, submission).await;
         }
+    }
+}
+
+/// The destination's directory does not exist, so real nodes fail to upload and write nothing there.
+fn manage_backups(choice: usize) -> Command {
+    let destination = format!("/nonexistent/quorumcall-{choice}");
+    let settings = BackupSettings { destination, keep_ms: KEEP_DEFAULT.0, ..Default::default() };
+    match choice {
+        0 => BackupCommand::Start.into(),
+        1 => BackupCommand::DeleteDestination { expected: None }.into(),
+        _ => Put::new(settings).into(),
     }
 }
 

@@ -118,6 +118,7 @@ impl Heartbeat {
             process: self.process,
             services: services.collect(),
             stopping: false,
+            feature_level: acd::level::LATEST,
             relay: self.needs_relay,
         }
     }

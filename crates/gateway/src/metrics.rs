@@ -107,7 +107,7 @@ impl Collector for GatewayMetrics {
         )?;
         page.write_counter(
             "quorumcall_gateway_callers_rejected",
-            "Number of callers that could not be enqueued for lack of a quorum.",
+            "Number of callers that could not be enqueued.",
             health.has_connector.then(|| health.connector.rejected_callers()),
         )?;
         page.write_gauge(

@@ -29,7 +29,7 @@ impl ConnectorStatus {
         self.pending_uploads.load(Relaxed)
     }
 
-    /// Returns the number of callers that could not be enqueued for lack of a quorum.
+    /// Returns the number of callers that could not be enqueued.
     pub fn rejected_callers(&self) -> u64 {
         self.rejected_callers.load(Relaxed)
     }

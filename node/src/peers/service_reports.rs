@@ -7,7 +7,7 @@ use std::time::Duration;
 use acd::features::service_health::limits::{
     GATEWAYS_MAX, REPORT_INTERVAL, SERVICES_MAX, SILENCE_TIMEOUT,
 };
-use acd::features::service_health::{ServiceHealth, ServiceKind, ServiceName};
+use acd::features::service_health::{ServiceHealth, ServiceKind, ServiceName, ServiceState};
 use acd::ids::{PrincipalId, SiteId};
 use acd::rejection::Rejection;
 use acd::text::Label;
@@ -21,6 +21,8 @@ use super::probe::{Age, age_of};
 
 /// Maximum number of processes that share a principal and a site.
 const PROCESSES_MAX: usize = 64;
+/// The name of the PBX feature that fails while a connector is too old to ask for PINs.
+pub const CURRENT_CONNECTOR: &str = "current-connector";
 
 /// A gateway's site and principal.
 pub type GatewayKey = (SiteId, PrincipalId);
@@ -74,6 +76,8 @@ impl ServiceReports {
         // A gateway of a later release may report further kinds of service.
         let known =
             report.services.iter().filter(|it| stored::ServiceKind::try_from(it.kind).is_ok());
+        let outdated = outdated_connector(report);
+        let known = known.chain(&outdated);
         let services = known.map(|it| parse_service(it, now)).collect::<Result<Arc<[_]>, _>>()?;
         let parse = |origin: &Option<String>| origin.as_deref().map(Label::new).transpose();
         let origins = [parse(&report.web_app)?, parse(&report.chat)?];
@@ -135,6 +139,18 @@ fn check_limit(what: &'static str, count: usize, max: usize) -> Result<(), Rejec
     if count > max { Err(Rejection::LimitReached { what, max: max as u64 }) } else { Ok(()) }
 }
 
+/// Returns the failure that an outdated connector cannot report itself, if `report` is from one.
+fn outdated_connector(report: &api::ReportServicesRequest) -> Option<api::ServiceReport> {
+    let is_connector = report.services.iter().any(|it| it.kind == ServiceKind::Pbx.to_wire());
+    (is_connector && report.feature_level < acd::level::PHONE_ACCESS).then(|| api::ServiceReport {
+        kind: ServiceKind::PbxFeature.to_wire(),
+        name: CURRENT_CONNECTOR.to_owned(),
+        state: ServiceState::Rejected.to_wire(),
+        last_error: Some("the connector asks for no PIN, so hot-desking is rejected".to_owned()),
+        ..api::ServiceReport::default()
+    })
+}
+
 fn parse_service(report: &api::ServiceReport, now: LogTime) -> Result<ReportedService, Rejection> {
     let api::ServiceReport { kind, name, state, age_ms, last_error, backlog } = report.clone();
     let since_ms = now.0.saturating_sub(age_ms);
@@ -161,4 +177,30 @@ pub fn merge_services(
         merged.insert((service.health.kind, service.health.name.clone()), service);
     }
     merged
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::runtime::TokioRuntime;
+
+    #[test]
+    fn only_a_connector_of_an_earlier_release_is_outdated() {
+        for (kind, feature_level, expected) in [
+            (ServiceKind::Pbx, 0, Some(ServiceState::Rejected)),
+            (ServiceKind::Pbx, acd::level::LATEST, None),
+            (ServiceKind::Crm, 0, None),
+        ] {
+            let (kind, state) = (kind.to_wire(), ServiceState::Healthy.to_wire());
+            let (site, name) = ("kyiv".to_owned(), "kyiv".to_owned());
+            let services = vec![api::ServiceReport { kind, name, state, ..Default::default() }];
+            let report =
+                api::ReportServicesRequest { site, services, feature_level, ..Default::default() };
+            let (reports, gateway) = (ServiceReports::default(), PrincipalId::new("pbx").unwrap());
+            reports.record::<TokioRuntime>(gateway, &report, LogTime(1_000)).unwrap();
+            let processes = reports.current().into_values().next().unwrap();
+            let key = (ServiceKind::PbxFeature, ServiceName::new(CURRENT_CONNECTOR).unwrap());
+            assert_eq!(merge_services(&processes).get(&key).map(|it| it.health.state), expected);
+        }
+    }
 }

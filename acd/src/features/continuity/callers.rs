@@ -19,7 +19,9 @@ use crate::event::OfferEnd;
 use crate::event_history::{HistoryEvent, SimpleEvent};
 use crate::ids::{ContactId, PrincipalId, SiteId};
 use crate::limits;
-use crate::record::{Outcome as Ending, erasure_identifiers, raw_identifiers};
+use crate::record::{
+    LEFT_GREETING_ATTRIBUTE, Outcome as Ending, RejectReason, erasure_identifiers, raw_identifiers,
+};
 use crate::rejection::Rejection;
 use crate::reply::Reply;
 use crate::state::centre::Centre;
@@ -120,8 +122,11 @@ impl Centre {
         let (event, ending) = match state {
             CallerState::Present => return self.register_caller(&call, caller),
             CallerState::Left => {
-                self.unregister_caller(&call);
+                let has_record = self.unregister_caller(&call).is_some();
                 self.record_unserved_flow_caller(&call, &caller, happened);
+                if !has_record {
+                    self.record_greeting_hang_up(&call, caller, happened);
+                }
                 return Ok(Reply::Done);
             }
             CallerState::Interrupted => {
@@ -170,6 +175,24 @@ impl Centre {
             let slot = self.create_caller_contact(new, caller);
             self.entry.late.backdated = Some((slot, left));
             self.close_unanswered(slot, Ending::Discarded);
+        }
+    }
+
+    /// Counts a caller who hung up during a greeting like one who entered the queue and left at once.
+    fn record_greeting_hang_up(&mut self, call: &ContactId, caller: RegisteredCaller, at: LogTime) {
+        if self.supports_level(crate::level::UNSERVED_CUSTOMERS)
+            && caller.attributes.value(LEFT_GREETING_ATTRIBUTE).is_some()
+            // A greeting is not waiting time.
+            && let caller = (RegisteredCaller { arrived: at, ..caller })
+            && let Ok(new) = self.describe_caller(call, &caller)
+        {
+            let ending = match self.rejection_cause(new.queue) {
+                Some(RejectReason::Closed) => Ending::TurnedAwayClosed,
+                _ => Ending::Abandoned,
+            };
+            let slot = self.create_caller_contact(new, &caller);
+            self.entry.late.backdated = Some((slot, at));
+            self.close_unanswered(slot, ending);
         }
     }
 

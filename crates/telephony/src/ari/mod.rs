@@ -30,7 +30,7 @@ pub use files::RecordingFiles;
 pub use http::{BoxError, ari_get};
 pub use link::{AriLink, AriLogin, AriMessage};
 pub use request::{
-    Request, address_of_record, auto_answer_header, list_bridges, list_channels,
+    Request, address_of_record, auto_answer_header, encode_segment, list_bridges, list_channels,
     list_device_states, list_endpoints, phone, system_info, system_status,
 };
 pub use version::{has_transfer_fix, is_unsupported};

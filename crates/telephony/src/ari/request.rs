@@ -545,7 +545,7 @@ impl Request {
 }
 
 /// Percent-encodes a path segment (RFC 3986, 2.1).
-pub(super) fn encode_segment(text: &str) -> String {
+pub fn encode_segment(text: &str) -> String {
     let mut escaped = String::with_capacity(text.len());
     for byte in text.bytes() {
         match byte {

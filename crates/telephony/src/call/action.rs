@@ -48,6 +48,8 @@ pub enum CallAction {
     ReportMachine,
     /// Report that answering-machine detection gave no result in time.
     DetectionTimedOut,
+    /// Report that the caller hung up during the introduction, before the call was enqueued.
+    ReportGreetingHangUp,
     /// List this number for marketing calls.
     OptOut(String),
     /// Run a flow on the customer's channel. The result goes to [`Call::on_flow_ended`].

@@ -173,6 +173,9 @@ impl Call {
         if let Customer::Ringing { .. } = self.customer {
             return self.on_customer_unreachable(customer_failure(cause));
         }
+        if self.is_playing_introduction() {
+            self.actions.push(CallAction::ReportGreetingHangUp);
+        }
         self.customer = Customer::Absent;
         self.report_flow_end();
         self.end_line();

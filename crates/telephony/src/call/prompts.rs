@@ -160,6 +160,12 @@ impl Call {
         self.prompts.playing = Some((id, kind));
     }
 
+    /// Returns whether the caller hears the introduction, and has not been enqueued.
+    pub(super) fn is_playing_introduction(&self) -> bool {
+        matches!(self.prompts.playing, Some((_, PromptKind::Introduction)))
+            && self.contact_state == ContactState::NotEnqueued
+    }
+
     /// Returns whether the customer hears the queue's own music.
     pub(super) fn is_playing_prompt_music(&self) -> bool {
         matches!(self.prompts.playing, Some((_, PromptKind::Music(_))))

@@ -1,4 +1,4 @@
-//! Keeps the callers who were turned away without a quorum on disk, until the cluster records them.
+//! Keeps the callers who were turned away, or left before a queue, on disk, until the cluster records them.
 //!
 //! Each caller has one file: the end of the call in milliseconds since the Unix epoch, as eight
 //! big-endian bytes, and then the encoded report. A thread does the I/O, so no call waits for the

@@ -1,8 +1,8 @@
 //! The callers who have not reached a queue, and the reports that the cluster still needs of them.
 //!
 //! No call waits for a report. Each caller has at most one report in flight, which keeps them in
-//! order. Rejected callers are also kept in a [journal](super::caller_journal), so that
-//! they survive a restart.
+//! order. Rejected and unserved callers are also kept in a [journal](super::caller_journal), so
+//! that they survive a restart.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
@@ -34,6 +34,8 @@ struct UnqueuedCaller {
     sent: Option<Instant>,
     is_in_flight: bool,
     may_be_registered: bool,
+    /// Whether the final report creates a record, although the call was never enqueued.
+    is_unserved: bool,
     /// Whether the caller predates the connection to Asterisk, and has not been reconciled.
     is_unconfirmed: bool,
     /// Whether the call's hang-up waits for the response to the report.
@@ -52,6 +54,7 @@ impl UnqueuedCaller {
             sent: None,
             is_in_flight: false,
             may_be_registered: false,
+            is_unserved: false,
             is_unconfirmed: false,
             has_deferred_hang_up: false,
         }
@@ -104,9 +107,13 @@ impl UnqueuedCallers {
         let mut loaded = Self { journal: Some(journal), ..Self::default() };
         for report in reports {
             let call = report.call.clone();
-            let caller = UnqueuedCaller::new("", report);
-            loaded.rejected.insert(call.clone());
-            loaded.callers.insert(call, UnqueuedCaller { ended: Some(caller.arrived), ..caller });
+            let mut caller = UnqueuedCaller::new("", report);
+            caller.ended = Some(caller.arrived);
+            match caller.report.state() {
+                CallerState::Left => caller.is_unserved = true,
+                _ => _ = loaded.rejected.insert(call.clone()),
+            }
+            loaded.callers.insert(call, caller);
         }
         loaded
     }
@@ -150,8 +157,14 @@ impl UnqueuedCallers {
     /// Sets a caller's final state, unless the caller has one.
     pub fn end(&mut self, call: &str, state: CallerState, at: Instant) {
         let Some(caller) = self.callers.get_mut(call) else { return };
+        let was_present = caller.ended.is_none();
         caller.end(state, at);
         match caller.report.state() {
+            CallerState::Left if caller.is_unserved => {
+                if let Some(journal) = self.journal.as_mut().filter(|_| was_present) {
+                    journal.save(&caller.current_report());
+                }
+            }
             CallerState::Left if !caller.may_be_registered => self.forget(call),
             CallerState::Abandoned | CallerState::TurnedAway | CallerState::RefusedToCarrier => {
                 let is_new = self.rejected.insert(call.to_owned());
@@ -164,21 +177,20 @@ impl UnqueuedCallers {
         }
     }
 
-    /// Marks a caller who is leaving a flow as unserved, so that the final report creates a record.
-    /// `ending` becomes the value of its attribute.
-    pub fn mark_unserved(&mut self, call: &str, ending: &str) {
+    /// Marks a caller who is leaving a flow or a greeting as unserved, so that the final report
+    /// creates a record. `ending` becomes the value of its `attribute`.
+    pub fn mark_unserved(&mut self, call: &str, attribute: &str, ending: &str) {
         let Some(caller) = self.callers.get_mut(call).filter(|it| it.ended.is_none()) else {
             return;
         };
         let marked = acd::text::Attributes::new(&caller.report.attributes)
-            .and_then(|it| it.with_prepended(acd::record::LEFT_FLOW_ATTRIBUTE, ending));
+            .and_then(|it| it.with_prepended(attribute, ending));
         match marked {
             Ok(marked) => {
                 caller.report.attributes = marked.as_bytes().to_vec().into();
-                // The report is due even if the cluster never received the registration.
-                caller.may_be_registered = true;
+                caller.is_unserved = true;
             }
-            Err(error) => tracing::warn!(call, %error, "failed to list an unserved IVR caller"),
+            Err(error) => tracing::warn!(call, %error, "failed to list an unserved caller"),
         }
     }
 
@@ -235,7 +247,9 @@ impl UnqueuedCallers {
             } else if now > caller.last_seen + HANDOVER_TIME {
                 caller.end(CallerState::Left, now);
             }
-            caller.may_be_registered || caller.report.state() != CallerState::Left
+            caller.may_be_registered
+                || caller.is_unserved
+                || caller.report.state() != CallerState::Left
         });
         self.callers.keys().cloned().collect()
     }
@@ -354,6 +368,24 @@ mod tests {
         }
         drop(callers);
         assert_eq!(std::fs::read_dir(dir.path().join("callers")).unwrap().count(), 0);
+    }
+
+    #[test]
+    fn unserved_caller_survives_a_restart() {
+        let dir = tempfile::tempdir().unwrap();
+        let start = || UnqueuedCallers::open(Some(dir.path()), &ServiceRegistry::default());
+        let mut callers = start();
+        let call = Enqueue { contact: "c".into(), ..Enqueue::default() };
+        callers.track("line", call, CallerState::Present);
+        callers.mark_unserved("c", acd::record::LEFT_FLOW_ATTRIBUTE, "abandoned");
+        callers.end("c", CallerState::Left, Instant::now());
+        drop(callers);
+        let mut callers = start();
+        callers.is_supported = true;
+        assert_eq!((callers.review(|_, _| false), callers.unreported()), (vec!["c".into()], 0));
+        assert_eq!(deliver(&mut callers), Some(CallerState::Left));
+        drop(callers);
+        assert!(!start().contains("c"));
     }
 
     #[test]

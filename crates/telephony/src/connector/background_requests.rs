@@ -154,6 +154,8 @@ pub(super) enum BackgroundResult {
     QueueToggled { line: String, queue: String, is_closed: bool },
     /// Whether Asterisk has the revision of the dial plan that this release needs.
     DialPlanChecked { is_current: bool },
+    /// Whether `endpoint` is a trunk that lacks the safety options.
+    EndpointChecked { endpoint: String, is_unsafe: bool },
     /// The ids of the queues that are closed manually.
     ClosedQueues(Vec<String>),
     /// The trunk's capacity as the cluster has committed it, or `None` if the report failed.
@@ -313,6 +315,9 @@ impl Connector {
             }
             BackgroundResult::DialPlanChecked { is_current } => {
                 self.on_dial_plan_checked(is_current)
+            }
+            BackgroundResult::EndpointChecked { endpoint, is_unsafe } => {
+                self.on_endpoint_checked(&endpoint, is_unsafe)
             }
             BackgroundResult::ClosedQueues(closed) => self.on_closed_queues(&closed),
         }

@@ -4,6 +4,7 @@ use std::collections::{HashSet, VecDeque};
 
 use acd::features::ivr::Action;
 use acd::ids::QueueId;
+use acd::record::LEFT_GREETING_ATTRIBUTE;
 use client::{ClientError, Committed};
 use ivr::Session;
 use proto::stored::v1::contact_command::{Command, HangUp, ReportCaller};
@@ -62,6 +63,12 @@ impl Connector {
         self.send_caller_report(call);
     }
 
+    /// Reports that the caller of `call` hung up during a greeting, which the cluster counts.
+    pub(super) fn report_greeting_hang_up(&mut self, call: &str) {
+        self.unqueued.mark_unserved(call, LEFT_GREETING_ATTRIBUTE, "abandoned");
+        self.unregister_caller(call);
+    }
+
     /// Remembers a call that the admission check has rejected for lack of a quorum.
     pub(super) fn note_refused_caller(&mut self, channel: &Channel) {
         self.track_numbers(channel, CallerState::Unspecified);
@@ -92,6 +99,20 @@ impl Connector {
         };
         for call in self.unqueued.review(is_present) {
             self.send_caller_report(&call);
+        }
+    }
+
+    /// Reports a caller whose queue is missing or cannot take the call, so that the caller is listed.
+    pub(super) fn report_rejected_enqueue(
+        &mut self,
+        command: &Command,
+        result: &Result<Committed, ClientError>,
+    ) {
+        if let (Command::Enqueue(new), Err(ClientError::Refused { code, .. })) = (command, result)
+            && ["unknown", "channel-not-taken", "limit-reached"].contains(&code.as_str())
+        {
+            self.unqueued.end(&new.contact, CallerState::TurnedAway, Instant::now());
+            self.send_caller_report(&new.contact);
         }
     }
 

@@ -36,6 +36,7 @@ mod remote;
 mod transfer_fault;
 mod transfers;
 mod trunk_limits;
+mod trunk_options;
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::pin::pin;
@@ -174,6 +175,7 @@ pub struct Connector {
     outbox: Outbox,
     capacity_reports: trunk_limits::CapacityReports,
     pbx_features: pbx_features::PbxFeatures,
+    trunk_options: trunk_options::TrunkOptions,
     transfers: Transfers,
     queue_lamps: queue_closures::QueueLamps,
     queue_log: Option<QueueLog>,
@@ -235,6 +237,7 @@ impl Connector {
             capacity_reports: Default::default(),
             outbox: Outbox::start(&config, prompt_service.client()),
             pbx_features: Default::default(),
+            trunk_options: Default::default(),
             transfers: Transfers::default(),
             queue_lamps: queue_closures::QueueLamps::default(),
             queue_log: QueueLog::open(&config, &cluster.client),
@@ -382,6 +385,7 @@ impl Connector {
             CallAction::ReportLine(failure) => self.report_line(contact, failure),
             CallAction::ReportDial(report) => self.report_dial(report),
             CallAction::ReportMachine => self.report_machine(contact),
+            CallAction::ReportGreetingHangUp => self.report_greeting_hang_up(contact),
             CallAction::DetectionTimedOut => self.note_detection(false),
             CallAction::OptOut(number) => self.outbox.send(Report::OptOut { number }),
             CallAction::StartFlow(channel, flow) => {

@@ -127,6 +127,7 @@ impl Connector {
         let now = Instant::now();
         self.timeline.schedule(now + RECONCILE_INTERVAL, Scheduled::Reconciliation);
         self.check_dial_plan();
+        self.recheck_trunks();
         let cluster_answers = self.reconciliation.note_request(now);
         for contact in self.calls.keys().cloned().collect::<Vec<_>>() {
             self.with_call(&contact, |call| call.renew_time_limit(cluster_answers));

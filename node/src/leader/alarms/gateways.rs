@@ -16,7 +16,7 @@ use openraft_rt::AsyncRuntime;
 
 use super::CHECK_INTERVAL;
 use crate::leader::tasks::LeaderTasks;
-use crate::peers::service_reports::{GatewayKey, ProcessReport, merge_services};
+use crate::peers::service_reports::{CURRENT_CONNECTOR, GatewayKey, ProcessReport, merge_services};
 use crate::submit::Answer;
 
 /// The number of checks in [`SILENCE_TIMEOUT`].
@@ -69,6 +69,13 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
             let mut health = derive_health(recorded, processes, now);
             // Nodes of an earlier release cannot read a later kind.
             health.services.retain(|service| service.kind.level() <= centre.version());
+            // Until finalisation, any connector can hot-desk.
+            if centre.version() < level::PHONE_ACCESS {
+                health.services.retain(|service| {
+                    (service.kind, service.name.as_str())
+                        != (ServiceKind::PbxFeature, CURRENT_CONNECTOR)
+                });
+            }
             health
         };
         for recorded in centre.gateways() {

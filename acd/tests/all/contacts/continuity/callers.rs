@@ -223,6 +223,42 @@ fn caller_who_leaves_a_flow_unserved_gets_one_record_from_level_7() {
 }
 
 #[test]
+fn hang_up_in_a_greeting_counts_once_from_level_7() {
+    use acd::command::ConfigCommand;
+    use acd::record::LEFT_GREETING_ATTRIBUTE;
+    use acd::roles::Role;
+    use acd::time::LogTime;
+    // Offered, short abandons, and arrivals while closed.
+    for (level, is_closed, expected) in
+        [(7, false, (1, 1, 0)), (7, true, (1, 0, 1)), (6, false, (0, 0, 0))]
+    {
+        let mut s = Scene::at_level(level);
+        let mut greeted = queue_config("greeted");
+        greeted.target.short_abandon = seconds(5);
+        s.put_queue(greeted);
+        s.grant("edge-kyiv", &[Role::Ingress, Role::Gateway], Some("kyiv"));
+        s.attach("edge-kyiv", "kyiv");
+        s.advance(seconds(60));
+        if is_closed {
+            let (queue, until) = (queue("greeted"), LogTime(s.now + 60_000));
+            let close = ConfigCommand::CloseQueue { queue, until, flush: false, expected: None };
+            s.apply_ok("olena", close);
+        }
+        let mut report = caller("call", 1, CallerState::Left);
+        (report.queue, report.duration) = (Some(queue("greeted")), seconds(20));
+        report.attributes =
+            report.attributes.with_prepended(LEFT_GREETING_ATTRIBUTE, "abandoned").unwrap();
+        // The second report is a retry.
+        for _ in 0..2 {
+            s.apply_ok("edge-kyiv", ContactCommand::ReportCaller { report: report.clone() });
+        }
+        let today = &s.centre.queue(&queue("greeted")).unwrap().metrics.today;
+        assert_eq!((today.offered, today.short_abandons, today.closed), expected, "{level}");
+        assert!(live(&s).is_empty());
+    }
+}
+
+#[test]
 fn caller_reports_wait_for_the_upgrade() {
     assert_eq!(Scene::at_level(5).refused("desk", present("call", 1)).code(), "needs-upgrade");
 }

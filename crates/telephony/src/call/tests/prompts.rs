@@ -106,12 +106,12 @@ fn call_is_enqueued_once_if_the_introduction_never_ends() {
 }
 
 #[test]
-fn caller_who_hangs_up_during_the_introduction_is_not_enqueued() {
+fn caller_who_hangs_up_during_the_introduction_is_reported_but_not_enqueued() {
     let mut scenario = arrive(&caller());
     let introduction = requested(&mut scenario).playback;
     scenario.call.left(CALLER);
     scenario.call.on_playback_finished(&introduction);
-    assert_eq!(scenario.take_actions(), ["tell hang-up"]);
+    assert_eq!(scenario.take_actions(), ["reportgreetinghangup", "tell hang-up"]);
 }
 
 #[test]

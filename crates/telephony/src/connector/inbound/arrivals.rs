@@ -15,6 +15,9 @@ use crate::connector::ivr::FLOW_CALLER;
 impl Connector {
     pub(in crate::connector) fn on_channel_started(&mut self, args: &[String], channel: &Channel) {
         self.untrack_phone_channel(&channel.id);
+        if matches!(args.first().map(String::as_str), Some("call" | FLOW_CALLER)) {
+            self.check_caller_endpoint(channel);
+        }
         match args.first().map(String::as_str) {
             Some("call") if is_admission_check(args) => self.on_admission_check(channel),
             Some("call") => match looked_up_number(args) {

@@ -96,6 +96,7 @@ impl Connector {
         {
             return;
         }
+        self.report_rejected_enqueue(&command, &result);
         if let Some(contact) = command_contact_id(&command) {
             let about = self.consultations.get(contact).cloned();
             let contact = about.unwrap_or_else(|| contact.to_owned());

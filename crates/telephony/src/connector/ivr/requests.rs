@@ -2,7 +2,7 @@
 
 use acd::features::ivr::IvrOutcome;
 use acd::ids::{ContactId, QueueId};
-use acd::record::LEFT_FLOW_ABANDONED;
+use acd::record::{LEFT_FLOW_ABANDONED, LEFT_FLOW_ATTRIBUTE};
 use client::{ClientError, Committed};
 use ivr::{Input, LookupResult};
 use prost::Message;
@@ -92,9 +92,10 @@ impl Connector {
     pub(super) fn end_flow_caller(&mut self, caller: &IvrCaller) {
         let call = contact_id_of(&caller.channel);
         let outcome = ContactId::new(&call).map(|id| caller.session.summary(id).outcome);
+        let mut mark = |ending| self.unqueued.mark_unserved(&call, LEFT_FLOW_ATTRIBUTE, ending);
         match outcome {
-            Ok(IvrOutcome::Abandoned) => self.unqueued.mark_unserved(&call, LEFT_FLOW_ABANDONED),
-            Ok(IvrOutcome::Disconnected) => self.unqueued.mark_unserved(&call, "disconnected"),
+            Ok(IvrOutcome::Abandoned) => mark(LEFT_FLOW_ABANDONED),
+            Ok(IvrOutcome::Disconnected) => mark("disconnected"),
             _ => {}
         }
         self.unregister_caller(&call);

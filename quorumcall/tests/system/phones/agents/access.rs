@@ -150,16 +150,26 @@ fn hot_desking_needs_the_pin_and_locks_at_every_site() {
 }
 
 #[test]
-fn outdated_dial_plan_raises_an_alarm_and_still_needs_the_pin() {
+fn outdated_dial_plan_and_trunk_raise_alarms_and_the_pin_is_still_needed() {
     const ALARM: &str = "pbx-feature-failing:current-dial-plan@kyiv";
     with_asterisk(async || {
         let centre = PhoneFixture::bootstrap_with("old-dial-plan", CENTRE_CONFIG);
         let (current, outdated) = ("[quorumcall-revision]", "[unused]");
-        let kyiv = Asterisk::start(kyiv_config().substitute("extensions.conf", current, outdated));
+        let kyiv = kyiv_config().substitute("extensions.conf", current, outdated);
+        let kyiv = kyiv.substitute("pjsip.conf", "allow_transfer = no", "allow_transfer = yes");
+        let kyiv = Asterisk::start(kyiv);
         let mut connector = centre.start_connector("kyiv", &kyiv);
         let has_alarm = |json: &serde_json::Value| json["alarms"].to_string().contains(ALARM);
         centre.cli().watch_until(&["alarm", "list"], has_alarm);
         assert_eq!(kyiv.phone("vira").call("*44204").until_ended().await.code, 486);
+
+        let ann = kyiv.caller("ann");
+        let call = ann.call("600");
+        call.until_hears("music").await;
+        centre.cli().watch_until(&["alarm", "list"], |json| {
+            json["alarms"].to_string().contains("pbx-feature-failing:trunk-options:trunk@kyiv")
+        });
+        call.hang_up();
 
         kyiv.edit_config("extensions.conf", outdated, current, "pbx_config.so");
         // A new connector checks at once, and a running one within a minute.

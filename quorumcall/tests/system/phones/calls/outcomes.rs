@@ -9,7 +9,7 @@ use proto::stored::v1::work_command::{self as work, Command};
 use crate::phones::agents::desktop::TestDesktop;
 use crate::phones::calls::external_parties::external_target;
 use crate::phones::calls::outbound::EXTERNAL_ROUTE;
-use crate::phones::fixture::PhoneFixture;
+use crate::phones::fixture::{PhoneFixture, poll_until};
 use crate::phones::kyiv_config;
 
 /// Dial plan with a survey for all callers. Calls to 602 carry digits from an IVR menu.
@@ -25,7 +25,8 @@ fn caller_gets_announcement_survey_and_fallback_without_connector() {
         let kyiv = kyiv_config().prompt("queue-youarenext", long).prompt("how-was-it", long);
         let kyiv =
             kyiv.prompt("vm-nobodyavail", Duration::from_secs(5)).prompt("recommend-us", long);
-        let kyiv = Asterisk::start(kyiv.append("extensions.conf", MENU_AND_SURVEY));
+        let kyiv = kyiv.append("extensions.conf", MENU_AND_SURVEY).queue("699", "missing");
+        let kyiv = Asterisk::start(kyiv);
         let mut connector = centre.start_connector_with("kyiv", &kyiv, "announce_every = \"1s\"");
         let (anna, ann) = (kyiv.phone("anna"), kyiv.caller("ann"));
         let call = ann.call("602");
@@ -49,6 +50,30 @@ fn caller_gets_announcement_survey_and_fallback_without_connector() {
         // The score appears in the records only after the next snapshot.
         connector.wait_for_any_log("CsatReceived(75)");
         connector.wait_for_any_log("NpsReceived(10)");
+
+        // The caller answers 1, and does not wait.
+        anna.call("*48").until_ended().await;
+        let call = ann.call("600");
+        let rings = anna.next_incoming_call().await;
+        rings.answer();
+        call.until_hears("anna").await;
+        rings.hang_up();
+        call.until_hears("how-was-it").await;
+        call.send_dtmf("4#");
+        call.until_hears("recommend-us").await;
+        call.send_dtmf("1");
+        poll_until("the wait for a second digit", || {
+            kyiv.run_cli("core show channels concise").contains("QC_SECOND_KEY")
+        });
+        call.hang_up();
+        connector.wait_for_any_log("NpsReceived(1)");
+
+        let call = kyiv.caller("bob").call("699");
+        call.until_hears("vm-nobodyavail").await;
+        call.hang_up();
+        centre.cli().watch_until(&["report", "contacts", "--call-back"], |json| {
+            json["contacts"][0]["outcome"] == "lost-ingress"
+        });
 
         // The connector dies and is not restarted.
         assert_eq!(anna.call("*47").until_ended().await.code, 0);

@@ -69,6 +69,13 @@ fn callers_hear_the_prompts_in_order_even_on_an_island() {
         let (anna, ann) = (kyiv.phone("anna"), kyiv.caller("ann"));
 
         let call = ann.call("600");
+        call.until_hears("storm").await;
+        call.hang_up();
+        centre.cli().watch_until(&["report", "contacts", "--call-back"], |json| {
+            json["contacts"][0]["outcome"] == "abandoned"
+        });
+
+        let call = ann.call("600");
         for voice in ["storm", "welcome", "jazz", "stay", "jazz"] {
             call.until_hears(voice).await;
         }
