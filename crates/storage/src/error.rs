@@ -180,13 +180,13 @@ impl StorageError {
             }
             Self::NoMarker { .. } => "mount the correct disk, or rejoin the cluster as a new node",
             Self::MarkerDamaged { .. } => {
-                "stop using this disk: rejoin the cluster with an empty data directory on \
-                 another disk"
+                "stop using this disk: copy only `island` and `backups` to a data directory on \
+                 another disk, and rejoin the cluster there"
             }
             Self::LogDamaged { .. } => {
                 "acknowledged entries may be lost, so this node must not run: keep a copy of its \
-                 data directory, rejoin the cluster with an empty directory and a different \
-                 address, then remove the old node"
+                 data directory, empty it except for `island` and `backups`, rejoin the cluster \
+                 with a different address, then remove the old node"
             }
             Self::UnexpectedFile { .. } => {
                 "if it is a renamed log file, restore its original name; otherwise move it out \
@@ -198,8 +198,8 @@ impl StorageError {
                  the node"
             }
             Self::SnapshotDamaged { .. } => {
-                "do not use this snapshot: check the disk, and rejoin the cluster with an empty \
-                 data directory"
+                "do not use this snapshot: check the disk, empty the data directory except for \
+                 `island` and `backups`, and rejoin the cluster"
             }
             Self::UnknownFeatureLevel { .. } => {
                 "upgrade this node and restart it; it will resume where it stopped"

@@ -60,8 +60,8 @@ impl Explain for DaemonError {
                 "the node has no cluster membership",
                 tr!("node-no-members-cause", file = dir),
                 "if this cluster has never run, restore founding.toml as written by \
-                 `quorumcall-node bootstrap`; otherwise rejoin the node with an empty data \
-                 directory",
+                 `quorumcall-node bootstrap`; otherwise empty the data directory except for \
+                 `island` and `backups`, and rejoin the node",
             ),
             Self::Metrics { listen, error } => {
                 let what = tr!("node-metrics-bind-failed", listen);

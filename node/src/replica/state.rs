@@ -33,8 +33,8 @@ pub enum HaltReason {
     /// The replica's state has diverged from the quorum's.
     #[error(
         "this node's state has diverged from the majority's since the checkpoint at log index \
-         {index} (local hash {own:032x}), so the node has halted. Keep its data directory for \
-         analysis, and rejoin with an empty one"
+         {index} (local hash {own:032x}), so the node has halted. Copy its data directory for \
+         analysis, empty it except for `island` and `backups`, and rejoin"
     )]
     Diverged {
         index: u64,
@@ -50,14 +50,14 @@ pub enum HaltReason {
     /// The cluster has removed this node.
     #[error(
         "this node was removed from the cluster, or its certificate was revoked. Node IDs are \
-         never reused: to bring this machine back, empty its data directory except for `island`, \
-         and rejoin. The new node merges any calls from island mode"
+         never reused: to bring this machine back, empty its data directory except for `island` \
+         and `backups`, and rejoin. The new node merges any calls from island mode"
     )]
     Removed,
     /// A log entry is missing.
     #[error(
-        "the log has a gap: expected entry {expected}, found entry {index}. Keep the node's data \
-         directory for analysis, and rejoin with an empty one"
+        "the log has a gap: expected entry {expected}, found entry {index}. Copy the node's data \
+         directory for analysis, empty it except for `island` and `backups`, and rejoin"
     )]
     OutOfOrder {
         index: u64,

@@ -3,6 +3,7 @@
 mod catalogue;
 mod error_ids;
 mod lexer;
+mod rejoin_advice;
 mod sources;
 
 use std::path::{Path, PathBuf};

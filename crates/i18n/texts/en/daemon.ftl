@@ -125,7 +125,7 @@ recover-plan-undecided-entries = { $count ->
    *[other] { $count } later entries may or may not have been acknowledged: they will be committed
 }
 recover-records-lost = the records of log entries { $from } to { $to } are lost: this node does not have them
-recover-rejoin-others = on the other machines, empty the data directories except for `island`, then rejoin each as a new site:
+recover-rejoin-others = on the other machines, empty the data directories except for `island` and `backups`, then rejoin each as a new site:
 recover-report-invalid = { $file } is not a report of a surviving node
 recover-resuming = resuming an interrupted recovery
 recover-revocations-lost = certificates whose revocation reached only the lost nodes are valid again:
@@ -149,7 +149,7 @@ restore-no-erased-list-warning = warning: no list of erased customers was given,
 restore-not-an-admin = { $named } does not have the admin role in this cluster
 restore-not-empty = cannot restore into { $file }
 restore-old-nodes-rejected = any nodes of the old cluster that are still running will be rejected: stop them,
-restore-old-nodes-rejoin = empty their data directories except for `island`, and rejoin them
+restore-old-nodes-rejoin = empty their data directories except for `island` and `backups`, and rejoin them
 restore-record-files = { $count ->
     [one] { $count } record file restored
    *[other] { $count } record files restored

@@ -46,7 +46,8 @@ pub enum NodeVerb {
     /// Retire a node: it stops accepting agents and ingresses, loses its vote, and is removed from
     /// the cluster.
     ///
-    /// The node number is never reused; the machine can rejoin with an empty data directory.
+    /// The node number is never reused; to rejoin the machine, empty its data directory except for
+    /// `island` and `backups`.
     Remove(DemoteArgs),
     /// Cancel the retirement of a node that is still a member.
     #[command(visible_alias = "cancel-remove")]
