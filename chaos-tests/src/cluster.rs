@@ -428,6 +428,8 @@ impl Cluster {
         let members = self.known_members(machine, &setup);
         let NodeSetup { mut config, credentials, bootstrap, .. } = setup;
         (config.log, config.limits) = (self.log, small_limits().1);
+        // The recording store needs a real file system.
+        config.default_holder = false;
         let listener = self
             .world
             .run_on(host, || self.network.listen(host, PORT))

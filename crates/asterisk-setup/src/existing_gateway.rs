@@ -7,11 +7,11 @@ use i18n::tr;
 
 use crate::change::{Action, Change};
 use crate::console::{Console, CoreSettings};
-use crate::layout::{Layout, read_lossy};
+use crate::layout::{Account, Layout, read_lossy};
 use crate::plan::Plan;
 use crate::record::Record;
 use crate::samples::{ARI, Environment, read_gateway_config};
-use crate::{SetupArgs, install, rejected};
+use crate::{SetupArgs, install, recording_access, rejected};
 
 /// Appends the missing tables to `gateway.toml`, applies the setup and reloads Asterisk.
 pub(crate) fn connect(
@@ -60,6 +60,16 @@ pub(crate) fn connect(
         Err(failure) => return write(before).and(Err(failure)),
     };
     plan.apply()?;
+    if let Some(Account { uid, .. }) = Account::named(&args.gateway_user).filter(|it| it.uid != 0) {
+        let (user, path) = (&args.gateway_user, layout.recordings_dir().display().to_string());
+        // Calls and uploads work without the access.
+        match recording_access::grant(&layout.spool_dir, uid) {
+            Ok(()) => plan.summary.push(tr!("setup-recording-access", user, path)),
+            Err(error) => {
+                plan.warnings.push(tr!("setup-recording-access-failed", user, path, error))
+            }
+        }
+    }
     console.query("core reload")?;
     plan.is_reloaded = true;
     Ok(plan)

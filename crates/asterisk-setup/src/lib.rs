@@ -16,6 +16,7 @@
 //! | `args`, `plan` | the options; the plan and its output |
 //! | `install`, `undo` | the two planners |
 //! | `existing_gateway` | `--softphone`, which `quorumcall serve --asterisk` uses |
+//! | `recording_access` | the ACL entries with which that gateway reaches Asterisk's recordings |
 //! | `endpoints` | the options of existing phones and trunks |
 //! | `rtp_filter` | the packet filter against crashed calls' audio |
 //! | `moved` | FreePBX queues whose calls go to Quorumcall |
@@ -37,6 +38,7 @@ mod layout;
 mod moved;
 mod plan;
 mod record;
+mod recording_access;
 mod rtp_filter;
 mod samples;
 mod softphone;

@@ -77,6 +77,7 @@ pub use commands::work::SESSION_METADATA_KEY;
 pub(crate) use common::missing_records::has_recoverable_gap;
 pub use discovery::descriptor::{ApiDescriptor, api_descriptor};
 pub use events::dashboard_history::store_dashboard_snapshots;
+pub(crate) use features::recordings::{BackupAccess, LocalHolder};
 pub(crate) use features::{SinglePoints, session_sections};
 pub use features::{StateGauge, state_gauges};
 pub(crate) use reads::report::maintain_totals;

@@ -38,7 +38,7 @@ use crate::assets::Assets;
 use crate::config::{NodeConfig, Timing};
 use crate::drill::Fence;
 use crate::environment::WallClock;
-use crate::holder_status::HolderStatus;
+use crate::holder_status::HolderSlot;
 use crate::identity::{CaKeyPresence, ClusterId, Credentials, SecretStore};
 use crate::island::{HostResources, Islands};
 use crate::log_time::LogClock;
@@ -154,8 +154,8 @@ impl<RT: AsyncRuntime> Node<RT> {
 
         let (records, identity) = (storage.records.clone(), credentials.clone());
         let rollback = RollbackTracker::default();
-        let recordings_dir = config.recordings_dir.clone().filter(|_| island_host.is_none());
-        let holder = recordings_dir.map(|dir| Arc::new(HolderStatus { dir, ..Default::default() }));
+        let holder = island_host.is_none().then(|| HolderSlot::new(&config));
+        let holder = Arc::new(holder.unwrap_or_default());
         let disk = storage.disk.clone();
         let vitals =
             OwnVitals::new::<RT>(disk, identity, records, assets, holder, rollback.clone());

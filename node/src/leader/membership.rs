@@ -156,6 +156,7 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
             .filter(|(_, lag)| **lag <= CAUGHT_UP_LAG_MAX)
             .map(|(node, _)| *node)
             .collect();
+        let holders = self.holder_reports();
         let view = self.state.view();
         let applied = view.applied()?;
         let Some(before) = reconciler.as_mut().filter(|reconciler| reconciler.leader == leader)
@@ -213,6 +214,7 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
             missing_ranges: self.missing_ranges(),
             lacking_assets,
             with_island: BTreeSet::new(),
+            with_recordings: holders.awaited_nodes(centre),
             #[cfg(any(debug_assertions, feature = "mutations"))]
             demotes_lost_voters: false,
         };

@@ -8,6 +8,7 @@ mod clock_check;
 mod drill;
 mod drill_schedule;
 mod failure_detector;
+mod holders;
 mod leadership;
 mod membership;
 mod pulse;
@@ -18,6 +19,7 @@ mod term;
 mod timetable_extension;
 mod upgrade;
 
+pub(crate) use holders::HolderReports;
 pub(crate) use leadership::LINK_TRANSFER_DELAY;
 pub use leadership::{Leadership, TransferOutcome};
 pub use pulse::Pulse;

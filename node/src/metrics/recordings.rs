@@ -11,7 +11,7 @@ use crate::holder_status::HolderStatus;
 pub(super) fn write(page: &mut MetricsWriter<'_>, holder: Option<&HolderStatus>) -> fmt::Result {
     page.write_gauge(
         "quorumcall_recordings_holder",
-        "1 if this node has a recordings directory, otherwise 0.",
+        "1 if this node is a holder of recordings, otherwise 0.",
         Some(u64::from(holder.is_some())),
     )?;
     let empty = HolderStatus::default();

@@ -80,7 +80,7 @@ impl Collector for MetricSources {
         raft::write(&mut page, node, leader_changes)?;
         peers::write(&mut page, node)?;
         disk::write(&mut page, node, log, &info.data)?;
-        recordings::write(&mut page, node.own_vitals().holder.as_deref())?;
+        recordings::write(&mut page, node.own_vitals().holder.status().as_deref())?;
         traffic::write(&mut page, node)?;
         page.write_gauge(
             "quorumcall_certificate_expiry_timestamp_seconds",

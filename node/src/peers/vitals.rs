@@ -5,7 +5,7 @@ use std::sync::Arc;
 use acd::Centre;
 use acd::time::LogTime;
 use openraft_rt::AsyncRuntime;
-use proto::peer::v1::ProbeResponse;
+use proto::peer::v1::{HolderReport, ProbeResponse};
 use storage::assets::AssetStore;
 use storage::records::{Period, RecordStore};
 
@@ -14,7 +14,7 @@ use super::rollback::{RollbackState, RollbackTracker};
 use super::service_reports::ServiceReports;
 use crate::assets::FileStatus;
 use crate::environment::{Disk, DiskSpace};
-use crate::holder_status::HolderStatus;
+use crate::holder_status::HolderSlot;
 use crate::identity::{Credentials, HttpsReports};
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -39,6 +39,7 @@ pub struct Vitals {
     pub recording_parts: Option<u64>,
     /// Whether the node has yet to copy recording parts from another holder.
     pub lacks_recordings: bool,
+    pub holder: HolderReport,
 }
 
 impl Vitals {
@@ -65,6 +66,7 @@ impl Vitals {
             has_lost_files: answer.has_lost_files,
             recording_parts: answer.recording_parts,
             lacks_recordings: answer.lacks_recordings,
+            holder: answer.holder_report.unwrap_or_default(),
         }
     }
 }
@@ -83,8 +85,7 @@ pub struct OwnVitals {
     pub records: Arc<RecordStore>,
     pub assets: Arc<AssetStore>,
     pub(crate) files: Arc<FileStatus>,
-    /// Present if this node holds call recordings.
-    pub holder: Option<Arc<HolderStatus>>,
+    pub holder: Arc<HolderSlot>,
     rollback: RollbackTracker,
 }
 
@@ -95,7 +96,7 @@ impl OwnVitals {
         credentials: Credentials,
         records: Arc<RecordStore>,
         assets: Arc<AssetStore>,
-        holder: Option<Arc<HolderStatus>>,
+        holder: Arc<HolderSlot>,
         rollback: RollbackTracker,
     ) -> Self {
         // Disk errors are reported elsewhere.
@@ -123,17 +124,20 @@ impl OwnVitals {
     pub fn read<RT: AsyncRuntime>(&self) -> Vitals {
         // Omit the expiry if it is unknown.
         let expires_s = self.credentials.current().expires_s().ok();
+        // The report is read first, so that `lacks_recordings` is at least as recent.
+        let (report, holder) = (self.holder.report(), self.holder.status());
         Vitals {
             disk: self.disk_space.get::<RT>(),
             certificate_expiry_ms: expires_s.map(|s| s.saturating_mul(1_000)),
             records_missing: self.records.missing_period(),
             rollback: self.rollback.state(),
-            has_damaged_recordings: self.holder.as_ref().is_some_and(|holder| holder.is_damaged()),
-            has_filling_recordings_volume: self.holder.as_ref().is_some_and(|it| it.is_filling()),
+            has_damaged_recordings: holder.as_ref().is_some_and(|holder| holder.is_damaged()),
+            has_filling_recordings_volume: holder.as_ref().is_some_and(|it| it.is_filling()),
             has_filling_file_budget: self.files.is_filling(),
             has_lost_files: self.files.has_lost(),
-            recording_parts: self.holder.as_ref().and_then(|holder| holder.counted_parts()),
-            lacks_recordings: self.holder.as_ref().is_some_and(|holder| holder.lacks_parts()),
+            recording_parts: holder.as_ref().and_then(|holder| holder.counted_parts()),
+            lacks_recordings: holder.is_some_and(|holder| holder.lacks_parts()),
+            holder: report,
         }
     }
 }

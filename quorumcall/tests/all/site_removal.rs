@@ -80,6 +80,10 @@ fn destroyed_site_is_removed_with_warnings_and_its_contacts_move() {
     run(&world, "site failover dnipro --unplanned --callback --reason fire --yes");
     let plan = run(&world, "node remove 3 --fewer --reason closed --yes");
     assert!(plan.contains("LAST COPY") && plan.contains("recordings and transcripts"), "{plan}");
+    world.wait_for_status("the removal's alarm", |_| {
+        run(&world, "alarm list -o json").contains("recordings-last-copy:3")
+    });
+    run(&world, "recording abandon 3 --reason fire --yes");
     world.wait_for_status("the node's removal", |status| node_count(status) == Some(2));
 
     let smaller = CENTRE.replace(r#", { id = "dnipro", name = "Dnipro" }"#, "");

@@ -11,7 +11,7 @@ use tonic::transport::Channel;
 use tonic::{Code, Response, Status};
 
 use super::level_5::{explain_upgrade, unary_calls};
-use crate::calls::older_node::explain_unknown_query;
+use crate::calls::older_node::{explain_unknown_query, explain_unknown_service};
 use crate::calls::query::Question;
 use crate::secrets::bearer::{Bearer, on_behalf_of};
 use crate::{Client, ClientError, Committed};
@@ -31,6 +31,18 @@ unary_calls! {
     read put_transcript(api::PutTranscriptRequest, METADATA_BYTES) -> api::PutTranscriptResponse;
     read_attributions find_by_customer(api::FindRecordingsRequest, METADATA_BYTES) -> api::FindRecordingsResponse;
     read_attributions list_problems(api::ListRecordingProblemsRequest, METADATA_BYTES) -> api::ListRecordingProblemsResponse;
+}
+
+pub(super) async fn administer(
+    channel: Channel,
+    owner: Option<&Bearer>,
+    request: Option<stored::Request>,
+    reason: Option<String>,
+    command: stored::HolderCommand,
+) -> Result<Response<api::Answer>, Status> {
+    let message = api::SubmitHolderRequest { request, reason, command: Some(command) };
+    let answer = RecordingsClient::new(channel).submit(on_behalf_of(owner, message)).await;
+    explain_unknown_service(answer, acd::level::DEFAULT_HOLDERS)
 }
 
 /// Converts the error of a node that lacks a method of feature level 6 into `needs-upgrade`.
@@ -68,8 +80,8 @@ impl Client {
         self.look_up_outcome(id, sent.await).await.map_err(explain_missing_method)
     }
 
-    /// Returns whether the cluster stores recordings: it is at feature level 5, and a node has a
-    /// recordings directory.
+    /// Returns whether the cluster stores recordings: it is at feature level 5, and has a holder or
+    /// is about to choose one.
     pub async fn is_recording_store_enabled(&self) -> Result<bool, ClientError> {
         let get = |channel| async move {
             RecordingsClient::new(channel).get_store(api::GetRecordingStoreRequest {}).await

@@ -11,6 +11,7 @@ use acd::features::announcements::AnnouncementCommand;
 use acd::features::campaigns::CampaignCommand;
 use acd::features::conversations::ConversationCommand;
 use acd::features::do_not_call::DoNotCallCommand;
+use acd::features::holders::HolderCommand;
 use acd::features::incidents::IncidentCommand;
 use acd::features::prompts::{PromptAudio, PromptCommand};
 use acd::features::quality::QualityCommand as Q;
@@ -208,7 +209,8 @@ fn describe_target(command: &Command) -> String {
         Command::Site(S::SetNodeRole { node, role, .. }) => {
             tr!("audit-target-node-role", node = node.0, role = localise_static(role.word()))
         }
-        Command::Site(S::RetireNode { node, .. } | S::KeepNode { node, .. }) => {
+        Command::Site(S::RetireNode { node, .. } | S::KeepNode { node, .. })
+        | Command::Holder(HolderCommand::Abandon { node }) => {
             tr!("node-numbered", node = node.0)
         }
         Command::Site(S::MoveNode { node, address, .. } | S::AnnounceAddress { node, address }) => {
@@ -362,6 +364,7 @@ fn build_line(command: &Command) -> Option<CommandLine> {
             // is run.
             LeaderChoice::NotNode(_) | LeaderChoice::NotSite(_) => return None,
         },
+        Command::Holder(HolderCommand::Abandon { node }) => plain.subject(node.0),
         Command::Contact(K::Move { to, .. }) => plain.option("to", to),
         Command::Contact(K::Dismiss { contacts, .. }) if contacts.len() == 1 => plain,
         Command::Agent(A::SetNotReady { reason, .. }) => plain.option("for-reason", reason),

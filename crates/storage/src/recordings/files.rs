@@ -19,8 +19,8 @@ use crate::disk::DiskSpace;
 pub(super) const FORMAT_VERSION: u32 = 1;
 /// The amount of audio that one checksum covers.
 const BLOCK_BYTES: usize = 64 << 10;
-const DAY_PREFIX: &str = "day-";
-const INCOMING_DIR: &str = "incoming";
+pub(super) const DAY_PREFIX: &str = "day-";
+pub(super) const INCOMING_DIR: &str = "incoming";
 const AUDIO: &str = "wav";
 const METADATA: &str = "meta";
 const TEMPORARY: &str = "tmp";
@@ -162,6 +162,21 @@ impl PartFiles {
             File::open(&self.root)?.sync_all()?;
         }
         fs::rename(&audio.path, self.path(name, AUDIO))
+    }
+
+    /// Copies the files that `source` has of a part durably, without verifying them.
+    pub fn copy_from(&self, source: &Self, name: PartName) -> io::Result<()> {
+        create_private_dir(&self.day_dir(name.day()))?;
+        File::open(&self.root)?.sync_all()?;
+        for extension in [AUDIO, METADATA] {
+            if let Some(mut original) = if_present(File::open(source.path(name, extension)))? {
+                let mut copy = self.create_temporary()?;
+                io::copy(&mut original, &mut copy.file)?;
+                copy.file.sync_all()?;
+                fs::rename(&copy.path, self.path(name, extension))?;
+            }
+        }
+        File::open(self.day_dir(name.day()))?.sync_all()
     }
 
     pub fn write_metadata(&self, name: PartName, metadata: &RecordingMetadata) -> io::Result<()> {

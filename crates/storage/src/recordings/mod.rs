@@ -22,6 +22,7 @@ mod indexer;
 mod name;
 mod phrase;
 mod quarantine;
+mod relocation;
 mod search;
 mod word_filter;
 
@@ -43,6 +44,7 @@ pub use self::index::{PartChange, PartGroup, PartTotals};
 use self::indexer::DayScan;
 pub use self::name::{HOUR_MS, HOURS_PER_DAY, PartName, contact_hash};
 pub use self::phrase::Phrase;
+pub use self::relocation::{delete_store, may_have_parts, move_parts};
 pub use self::search::{SearchPage, TranscriptQuery};
 use self::word_filter::WordFilter;
 use crate::disk::DiskSpace;

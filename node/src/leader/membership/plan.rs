@@ -8,8 +8,8 @@
 //! add a joined node as a learner
 //! adjust the voters: spread across sites, caught up, not permanently gone
 //! switch a relocated node to its new address, once it responds there
-//! drop a retired node from Raft and then from the state, but only after its CA key, records, assets and
-//! islands are available elsewhere
+//! drop a retired node from Raft and then from the state, but only after its CA key, records, assets,
+//! recordings and islands are available elsewhere
 //! ```
 //!
 //! The voter set shrinks only if an operator demotes or retires voters, or if the smaller set
@@ -97,6 +97,8 @@ pub struct PlanInput {
     pub lacking_assets: BTreeSet<NodeId>,
     /// Retiring members that may have an unmerged [island](crate::island).
     pub with_island: BTreeSet<NodeId>,
+    /// Retiring members that may have the last copy of recordings, however long they are gone.
+    pub with_recordings: BTreeSet<NodeId>,
     /// Injected bug for mutation tests: demotes lost voters regardless of how many remain.
     #[cfg(any(debug_assertions, feature = "mutations"))]
     pub demotes_lost_voters: bool,
@@ -183,6 +185,7 @@ pub fn next_step(input: &PlanInput) -> Option<MembershipStep> {
             || has_last_records(node)
             || has_last_assets(node)
             || input.with_island.contains(node)
+            || input.with_recordings.contains(node)
     };
     let mut learners = input.members.difference(&input.voters);
     let dropped = learners.find(|node| !remains(node) && !must_wait(node));

@@ -1,10 +1,12 @@
 //! The recording store: uploads, mirroring, access, retention, erasure and transcripts.
 
+mod default_holders;
 mod index;
 mod lifecycle;
+mod off_site;
 
 use std::fs;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use acd::command::{ConfigCommand, ContactCommand};
 use acd::config::RecordingRules;
@@ -35,6 +37,13 @@ const CUSTOMER: &str = "+380441234567";
 const RANGE_BYTES: usize = 1 << 20;
 /// Spans two ranges, and ends in a partial chunk and checksum block.
 const WAV_BYTES: usize = RANGE_BYTES + 66_000;
+
+const HOLDER_SETTING: &str = "recordings_dir = \"audio\"";
+
+fn add_setting(dir: &Path, line: &str) {
+    let text = fs::read_to_string(dir.join(CONFIG_FILE)).unwrap();
+    fs::write(dir.join(CONFIG_FILE), format!("{line}\n{text}")).unwrap();
+}
 
 fn wav(bytes: u64) -> Bytes {
     let samples = (12..bytes).map(|at| (at % 251) as u8);
@@ -81,14 +90,16 @@ impl StoreFixture {
     }
 
     async fn at_level(feature_level: u32) -> Self {
+        Self::with_settings(feature_level, ["", HOLDER_SETTING, HOLDER_SETTING]).await
+    }
+
+    /// Opens a centre whose nodes have these lines in their `node.toml`.
+    async fn with_settings(feature_level: u32, settings: [&str; 3]) -> Self {
         let options = ClusterOptions {
             feature_level,
             prepare: &|_, dir| {
-                if !dir.ends_with("node-1") {
-                    let text = fs::read_to_string(dir.join(CONFIG_FILE)).unwrap();
-                    let text = format!("recordings_dir = \"audio\"\n{text}");
-                    fs::write(dir.join(CONFIG_FILE), text).unwrap();
-                }
+                let index = (0..3).find(|index| dir.ends_with(format!("node-{}", index + 1)));
+                add_setting(dir, settings[index.unwrap()]);
             },
             ..ClusterOptions::default()
         };
@@ -144,8 +155,12 @@ impl StoreFixture {
     }
 
     async fn wait_mirrored(&self, part: &RecordingPart) {
-        wait_for("both holders have the part", async || {
-            (self.list("lida", part).await.parts.first()?.sites == ["dnipro", "lviv"]).then_some(())
+        self.wait_stored_at(part, &["dnipro", "lviv"]).await;
+    }
+
+    async fn wait_stored_at(&self, part: &RecordingPart, sites: &[&str]) {
+        wait_for("the holders have the part", async || {
+            (self.list("lida", part).await.parts.first()?.sites == sites).then_some(())
         })
         .await;
     }

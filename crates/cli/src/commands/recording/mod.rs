@@ -1,5 +1,6 @@
 //! `quorumcall recording`: the audio and transcripts of calls.
 
+mod abandon;
 mod parts;
 mod play;
 mod problems;
@@ -10,10 +11,12 @@ use std::io::Write;
 use clap::Subcommand;
 use proto::api::v1::GetClusterRequest;
 
+use self::abandon::RecordingAbandonArgs;
 use self::parts::{RecordingArgs, RecordingDownloadArgs};
 use self::play::RecordingPlayArgs;
 use self::problems::{RecordingCheckArgs, RecordingEraseArgs};
 use self::transcripts::RecordingSearchArgs;
+use crate::change::flow::ChangeFlow;
 use crate::connection::ClusterConnection;
 use crate::failure::{CommandOutput, Failure};
 use crate::noun::{Effect, Noun};
@@ -38,6 +41,8 @@ pub enum RecordingVerb {
     Check(RecordingCheckArgs),
     /// Erase parts that `recording check` lists.
     Erase(RecordingEraseArgs),
+    /// Finish the removal of a node, and lose the recordings that only this node has.
+    Abandon(RecordingAbandonArgs),
 }
 
 impl Noun for RecordingVerb {
@@ -45,6 +50,7 @@ impl Noun for RecordingVerb {
         match self {
             Self::Play(_) => Effect::Change,
             Self::Erase(args) => Effect::for_dry_run(args.consent.dry_run),
+            Self::Abandon(args) => Effect::for_dry_run(args.consent.dry_run),
             _ => Effect::Read,
         }
     }
@@ -68,6 +74,9 @@ impl Noun for RecordingVerb {
             }
             Self::Check(args) => show(options, connection, &problems::check(connection, args)?),
             Self::Erase(args) => problems::erase(options, connection, args, terminal, out),
+            Self::Abandon(RecordingAbandonArgs { holder, consent }) => {
+                abandon::run(ChangeFlow { options, consent, terminal, out }, connection, *holder)
+            }
             Self::Transcript(args) => {
                 show(options, connection, &transcripts::read(connection, &args.contact, terminal)?)
             }

@@ -37,7 +37,7 @@ use super::name::hours_of;
 use super::word_filter::WordFilter;
 use super::{HOURS_PER_DAY, PartEntry, PartName, RecordingStore, lock};
 
-const INDEX_DIR: &str = "index";
+pub(super) const INDEX_DIR: &str = "index";
 /// The number of hours with unsaved changes beyond which the least recently changed is saved.
 const UNSAVED_HOURS_MAX: usize = 6;
 

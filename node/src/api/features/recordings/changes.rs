@@ -6,7 +6,9 @@ use std::sync::Arc;
 use openraft_rt::AsyncRuntime;
 use proto::peer::v1::part_changes::Change;
 use proto::peer::v1::part_digests::Period;
-use proto::peer::v1::{ChangeCursor, ListPartsRequest, PartChanges};
+use proto::peer::v1::{
+    ChangeCursor, ListDigestsRequest, ListPartsRequest, PartChanges, PartDigests,
+};
 use storage::recordings::{HOUR_MS, HOURS_PER_DAY, PartKey, PartTotals, RecordingStore};
 use tonic::Status;
 
@@ -110,6 +112,10 @@ impl<RT: AsyncRuntime> Holder<RT> {
             Some(page) => Ok(page),
             None => self.with_store(move |_, store, _| Ok(list_all(store, feed, cursor))).await,
         }
+    }
+
+    pub async fn list_digests(&self, request: ListDigestsRequest) -> Result<PartDigests, Status> {
+        Ok(PartDigests { periods: digests(self.opened_store()?, request.day) })
     }
 
     pub async fn list_parts(

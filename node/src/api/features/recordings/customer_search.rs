@@ -62,8 +62,7 @@ impl<RT: AsyncRuntime> RecordingService<RT> {
             let view = node.state().view();
             let centre = view.centre();
             let scope = scope_of(centre, &caller.principal, READER_ROLES);
-            let is_recording = centre.tables().queues().any(|queue| queue.recording.is_some());
-            (centre.erasures().key(), centre.board(), scope, is_recording)
+            (centre.erasures().key(), centre.board(), scope, centre.records_calls())
         };
         let scope =
             scope.map_err(|why| why.action_status(&error_text!("permission-action-reading")))?;

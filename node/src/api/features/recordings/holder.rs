@@ -5,8 +5,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 use std::time::Duration;
 
-use acd::alarm::DISK_FREE_PERCENT_MIN;
-use acd::ids::ContactId;
+use acd::ids::{ContactId, NodeId};
 use acd::time::Millis;
 use bytes::Bytes;
 use futures::StreamExt;
@@ -29,14 +28,10 @@ use super::rules::{PartRules, PartVerdict, RulesSource};
 use super::search::{ParsedSearch, format_page};
 use super::validation::{RANGE_BYTES_MAX, parse_key, parse_part, part_not_found, require};
 use crate::api::reads::service::malformed;
-use crate::environment::DiskSpace;
 use crate::errors;
 use crate::holder_status::HolderStatus;
 use crate::node::Node;
 
-/// The share of the volume that stays free. It exceeds the threshold of the disk alarm, in case
-/// the Raft log is on the same volume.
-const RESERVE_PERCENT: u64 = DISK_FREE_PERCENT_MIN + 2;
 /// Bounds the blocking threads that a hung volume can take from the rest of the node.
 const DISK_OPERATIONS_MAX: usize = 16;
 const SEARCHES_MAX: usize = 2;
@@ -73,6 +68,10 @@ pub(super) fn storage_status(error: io::Error) -> Status {
         }
         _ => errors::unavailable(error_text!("recording-store-inaccessible", why = error)),
     }
+}
+
+pub(super) fn not_a_holder() -> Status {
+    errors::unimplemented(error_text!("recording-not-a-holder"))
 }
 
 fn kept_part(
@@ -138,13 +137,21 @@ impl<RT: AsyncRuntime> Holder<RT> {
         self.status.transcription_backlog.store(backlog.count(), Ordering::Relaxed);
     }
 
+    /// Returns whether this holder accepts no more parts, because it is leaving or surplus.
+    pub fn is_departing(&self) -> bool {
+        self.node.state().view().centre().is_departing_holder(NodeId(self.node.number()))
+    }
+
+    /// Returns whether `bytes` fit above the reserve. Blocks.
+    fn has_room(&self, store: &RecordingStore, bytes: u64) -> Result<bool, Status> {
+        let space = store.space();
+        let space = space.inspect_err(|_| self.status.available_bytes.store(0, Ordering::Relaxed));
+        Ok(self.status.admit(space.map_err(storage_status)?, bytes))
+    }
+
     /// Measures the free space above the reserve. Blocks.
     pub fn measure_space(&self, store: &RecordingStore) -> Result<u64, Status> {
-        let above_reserve =
-            |DiskSpace { free, size }| free.saturating_sub(size / 100 * RESERVE_PERCENT);
-        let available = store.space().map(above_reserve);
-        self.status.available_bytes.store(*available.as_ref().unwrap_or(&0), Ordering::Relaxed);
-        available.map_err(storage_status)
+        self.has_room(store, 0).map(|_| self.status.available_bytes.load(Ordering::Relaxed))
     }
 
     /// Returns the outcome of an upload, or an unspecified outcome if the audio is needed.
@@ -158,7 +165,9 @@ impl<RT: AsyncRuntime> Holder<RT> {
                 Ok(UploadOutcome::Discarded)
             } else if store.get(&entry.key).is_some_and(|existing| !existing.is_damaged) {
                 Ok(UploadOutcome::Stored)
-            } else if holder.measure_space(store)? < entry.bytes {
+            } else if holder.is_departing() {
+                Err(not_a_holder())
+            } else if !holder.has_room(store, entry.bytes)? {
                 Err(errors::unavailable(error_text!("recording-volume-full")))
             } else {
                 // Detects a read-only volume while the upload can still go to another holder.
@@ -195,6 +204,10 @@ impl<RT: AsyncRuntime> Holder<RT> {
             return Err(errors::unavailable(error_text!("recording-upload-too-short")));
         }
         self.with_store(move |holder, store, rules| {
+            if holder.is_departing() {
+                // The handover may already be verified. The sender retries with another holder.
+                return Err(errors::unavailable(error_text!("recording-not-a-holder")));
+            }
             // If the records cannot be read, the inspection retries and reports the error.
             let resolve = || attribution::resolve(&holder.node, rules, &entry).ok();
             let resolved = rules.stores_attributions().then(resolve).flatten();

@@ -1,10 +1,12 @@
 //! Finds the cluster's holders, and calls them in turn or all at once.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Range;
 use std::sync::Arc;
 use std::time::Duration;
 
 use acd::level;
+use acd::site::NodeRole;
 use futures::future::join_all;
 use i18n::error_text;
 use openraft_rt::AsyncRuntime;
@@ -12,10 +14,13 @@ use proto::api::v1 as api;
 use proto::peer::v1 as peer;
 use proto::peer::v1::recording_holder_client::RecordingHolderClient;
 use proto::stored::v1::RecordingPart;
+use storage::recordings::PartKey;
 use tonic::{Code, Status};
 
+use super::assignment::LocalHolder;
+use super::changes::CHANGES_PER_PAGE;
 use super::holder::Holder;
-use super::validation::part_not_found;
+use super::validation::{parse_key, part_not_found};
 use crate::api::common::missing_records::retry_later_error;
 use crate::errors;
 use crate::node::Node;
@@ -23,7 +28,7 @@ use crate::peers::Pacer;
 use crate::raft::NodeId;
 use crate::rpc::Channel;
 
-const CALL_TIMEOUT: Duration = Duration::from_secs(8);
+pub(super) const CALL_TIMEOUT: Duration = Duration::from_secs(8);
 /// The time without a probe response after which a holder is suspect.
 const SUSPECT_AFTER: Duration = Duration::from_secs(5);
 /// How long a call to all holders waits for a suspect one, so that a lost site delays little.
@@ -77,14 +82,42 @@ holder_calls! {
     put_transcript(api::PutTranscriptRequest) -> api::PutTranscriptResponse;
     find_by_customer(peer::CustomerHashes) -> api::FindRecordingsResponse;
     list_problems(api::ListRecordingProblemsRequest) -> api::ListRecordingProblemsResponse;
+    list_digests(peer::ListDigestsRequest) -> peer::PartDigests;
+    list_parts(peer::ListPartsRequest) -> peer::PartChanges;
+}
+
+impl<RT: AsyncRuntime> HolderLink<RT> {
+    /// Returns the intact parts that started in `period_ms`, each with whether it has a transcript.
+    pub async fn list_period(
+        self: &Arc<Self>,
+        period_ms: Range<u64>,
+    ) -> Result<BTreeMap<PartKey, bool>, Status> {
+        let (mut parts, mut from_ms, to_ms) = (BTreeMap::new(), period_ms.start, period_ms.end - 1);
+        loop {
+            let page = self.clone().list_parts(peer::ListPartsRequest { from_ms, to_ms });
+            let page = within::<RT, _>(CALL_TIMEOUT, page).await?.changes;
+            for part in &page {
+                parts.insert(parse_key(&part.contact, part.started_ms)?, part.has_transcript);
+            }
+            match page.last().filter(|_| page.len() >= CHANGES_PER_PAGE) {
+                Some(last) => from_ms = last.started_ms.saturating_add(1),
+                None => return Ok(parts),
+            }
+        }
+    }
 }
 
 pub(super) struct Holders<RT: AsyncRuntime> {
     pub node: Node<RT>,
-    pub local: Option<Arc<Holder<RT>>>,
+    pub local: Option<Arc<LocalHolder<RT>>>,
 }
 
 impl<RT: AsyncRuntime> Holders<RT> {
+    /// Returns access to the other nodes' holders.
+    pub fn remote(node: Node<RT>) -> Self {
+        Self { node, local: None }
+    }
+
     /// Returns the holders, nearest first. A member that has not answered a probe since this node
     /// started may be a holder, and is included.
     pub fn nearest_first(&self) -> Vec<Arc<HolderLink<RT>>> {
@@ -92,7 +125,7 @@ impl<RT: AsyncRuntime> Holders<RT> {
             return Vec::new();
         }
         let (probes, peers) = (self.node.peer_probes(), self.node.peers());
-        let local = self.local.clone().map(|holder| HolderLink {
+        let local = self.local.as_ref().and_then(|local| local.get()).map(|holder| HolderLink {
             node: self.node.number(),
             is_suspect: false,
             transport: HolderTransport::Local(holder),
@@ -101,7 +134,9 @@ impl<RT: AsyncRuntime> Holders<RT> {
         });
         let (readings, mut members) =
             (probes.aged_readings(), self.node.directory().other_members());
-        members.retain(|(node, _)| probes.holds_recordings(*node) != Some(false));
+        members.retain(|(node, _)| {
+            probes.holds_recordings(*node) != Some(false) || self.is_listed(*node)
+        });
         let remote = members.into_iter().map(|(node, member)| {
             let client = Box::new(peers.holder_client(node, &member));
             let recent = readings.get(&node).filter(|(_, age)| *age < SUSPECT_AFTER);
@@ -122,16 +157,45 @@ impl<RT: AsyncRuntime> Holders<RT> {
     /// transcription leases.
     pub fn coordinator_first(&self) -> Vec<Arc<HolderLink<RT>>> {
         let mut links = self.nearest_first();
-        links.sort_by_key(|link| (link.is_suspect, link.node));
+        let view = self.node.state().view();
+        let is_departing = |node| view.centre().is_departing_holder(acd::ids::NodeId(node));
+        links.sort_by_key(|link| (link.is_suspect, is_departing(link.node), link.node));
         links
     }
 
-    /// Returns whether the cluster has a holder, or an error if that is not known yet.
+    fn is_listed(&self, node: NodeId) -> bool {
+        self.node.state().view().centre().recording_holder(acd::ids::NodeId(node)).is_some()
+    }
+
+    /// Returns whether the state lists a remaining holder, or the leader is about to choose one. An
+    /// upload then waits, instead of leaving its part on the PBX for good.
+    pub fn is_holder_expected(&self) -> bool {
+        let readings = self.node.peer_probes().aged_readings();
+        let is_eligible = |node: NodeId| match node == self.node.number() {
+            true => self.node.own_vitals().holder.is_eligible,
+            false => readings.get(&node).is_some_and(|(it, _)| it.vitals.holder.is_eligible),
+        };
+        let view = self.node.state().view();
+        let centre = view.centre();
+        let has_candidate = centre.members().any(|(node, _)| {
+            !node.leaving && node.role != NodeRole::Witness && is_eligible(node.id.0)
+        });
+        centre.remaining_holders().next().is_some()
+            || (centre.version() >= level::DEFAULT_HOLDERS
+                && centre.records_calls()
+                && has_candidate)
+    }
+
+    /// Returns whether the cluster has or expects a holder, or an error if that is not known yet.
     pub fn is_enabled(&self) -> Result<bool, Status> {
+        if self.is_holder_expected() {
+            return Ok(true);
+        }
         let (links, probes) = (self.nearest_first(), self.node.peer_probes());
         let is_known = links.is_empty()
-            || self.local.is_some()
-            || links.iter().any(|link| probes.holds_recordings(link.node).is_some());
+            || links.iter().any(|link| {
+                link.node == self.node.number() || probes.holds_recordings(link.node).is_some()
+            });
         match is_known {
             true => Ok(!links.is_empty()),
             false => Err(retry_later_error(error_text!("recording-holder-unreachable"))),

@@ -5,7 +5,7 @@ use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use openraft_rt::AsyncRuntime;
-use storage::recordings::RecordingStore;
+use storage::recordings::{RecordingStore, move_parts};
 
 use super::holder::Holder;
 
@@ -37,7 +37,10 @@ pub(super) async fn run<RT: AsyncRuntime>(holder: Arc<Holder<RT>>) {
 async fn open<RT: AsyncRuntime>(holder: &Holder<RT>) -> &RecordingStore {
     loop {
         let dir = holder.status.dir.clone();
+        let default_dir = holder.node.own_vitals().holder.default_dir.clone();
         let opened = RT::spawn_blocking(move || {
+            // A default holder may have been given a `recordings_dir`.
+            move_parts(&default_dir, &dir)?;
             RecordingStore::open(&dir).inspect(|store| {
                 for _ in 0..OPENING_STEPS {
                     store.index_step();

@@ -1,5 +1,5 @@
-//! The recording store: call audio and transcripts, mirrored on every *holder*, which is a node
-//! with a recordings directory.
+//! The recording store: call audio and transcripts, mirrored on every *holder*. A holder is a node
+//! with a `recordings_dir`, or one that the leader has chosen (`leader::holders`).
 //!
 //! ```text
 //! client ─▶ service, on any node ─▶ holders ─┬─▶ holder, on this node ─▶ storage::recordings
@@ -11,19 +11,23 @@
 //!                             backlog, and forecasts when the volume is full
 //!                inspection   checks files, and stores each part's customer and expiry
 //!                scrub        verifies all audio, slowly
+//!                handover     verifies that others have the parts of a leaving or surplus holder
 //! ```
 //!
-//! Nothing here is replicated state, and deletions are never sent. Each holder applies the same
+//! Parts are not replicated state, and deletions are never sent. Each holder applies the same
 //! `rules` from its own replica before it serves, stores or copies a part, so a holder that was
 //! down can neither serve nor restore erased data.
 
+mod assignment;
 mod attribution;
 mod backlog;
+mod backup_access;
 mod changes;
 mod customer_hashes;
 mod customer_search;
 mod erasure;
 mod forecast;
+mod handover;
 mod holder;
 mod holders;
 mod indexing;
@@ -47,14 +51,15 @@ use openraft_rt::AsyncRuntime;
 use proto::api::v1::recordings_server::RecordingsServer;
 use proto::peer::v1::recording_holder_server::RecordingHolderServer;
 
-use self::holder::Holder;
+pub(crate) use self::assignment::LocalHolder;
+pub(crate) use self::backup_access::BackupAccess;
 use self::holders::Holders;
 use self::peer_service::HolderService;
 use self::rules::RulesSource;
 use self::service::RecordingService;
 use super::StateGauge;
 use crate::api::auth::permissions::AccessRule::{self, AnyOf, Nodes};
-use crate::api::auth::permissions::ScopePolicy::{Denied, Filtered, Irrelevant};
+use crate::api::auth::permissions::ScopePolicy::{Commands, Denied, Filtered, Irrelevant};
 use crate::api::auth::permissions::{ApiKeyUse, INGRESSES, Method, READERS};
 use crate::api::context::ServiceContext;
 use crate::rpc::Routes;
@@ -80,11 +85,13 @@ pub(super) const METHODS: &[Method] = &[
     Method::new("/quorumcall.api.v1.Recordings/ListProblems", AnyOf(&[Operator, Admin]), Denied)
         .read_only(),
     Method::new("/quorumcall.api.v1.Recordings/Erase", AnyOf(&[Admin]), Denied).administrative(),
+    Method::new("/quorumcall.api.v1.Recordings/Submit", AnyOf(&[Admin]), Commands).administrative(),
     Method::new("/quorumcall.api.v1.Recordings/ClaimTranscription", TRANSCRIBERS, Irrelevant),
     Method::new("/quorumcall.api.v1.Recordings/ReadClaimedAudio", TRANSCRIBERS, Irrelevant),
     Method::new("/quorumcall.api.v1.Recordings/PutTranscript", TRANSCRIBERS, Irrelevant),
     Method::new("/quorumcall.peer.v1.RecordingHolder/Offer", Nodes, Irrelevant),
     Method::new("/quorumcall.peer.v1.RecordingHolder/Store", Nodes, Irrelevant),
+    Method::new("/quorumcall.peer.v1.RecordingHolder/StoreCopy", Nodes, Irrelevant),
     Method::new("/quorumcall.peer.v1.RecordingHolder/List", Nodes, Irrelevant),
     Method::new("/quorumcall.peer.v1.RecordingHolder/GetPart", Nodes, Irrelevant),
     Method::new("/quorumcall.peer.v1.RecordingHolder/ReadAudio", Nodes, Irrelevant),
@@ -104,17 +111,9 @@ pub(super) const GAUGES: &[StateGauge] = &[];
 pub(super) fn add_to<RT: AsyncRuntime>(routes: Routes, context: &ServiceContext<RT>) -> Routes {
     let node = &context.node;
     let rules = Arc::new(RulesSource::new(node.clone()));
-    let status = node.own_vitals().holder.clone();
-    let local = status.map(|status| Arc::new(Holder::new(node.clone(), rules.clone(), status)));
-    if let Some(holder) = &local {
-        drop(RT::spawn(node.shutdown().cancel_on_shutdown::<RT>(indexing::run(holder.clone()))));
-        drop(RT::spawn(node.shutdown().cancel_on_shutdown::<RT>(upkeep::run(holder.clone()))));
-        drop(RT::spawn(node.shutdown().cancel_on_shutdown::<RT>(replication::run(holder.clone()))));
-        drop(RT::spawn(node.shutdown().cancel_on_shutdown::<RT>(inspection::run(holder.clone()))));
-        drop(RT::spawn(node.shutdown().cancel_on_shutdown::<RT>(scrub::run(holder.clone()))));
-    }
+    let local = LocalHolder::start(node.clone(), rules.clone());
     let peers = HolderService { node: node.clone(), local: local.clone() };
-    let holders = Holders { node: node.clone(), local };
+    let holders = Holders { node: node.clone(), local: Some(local) };
     let clients = RecordingService { context: context.clone(), holders, rules };
     routes
         .add_service(RecordingsServer::new(clients).max_decoding_message_size(REQUEST_BYTES_MAX))

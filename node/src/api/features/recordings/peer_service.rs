@@ -3,7 +3,8 @@
 use std::sync::Arc;
 
 use acd::level;
-use futures::stream::BoxStream;
+use futures::StreamExt;
+use futures::stream::{self, BoxStream};
 use i18n::error_text;
 use openraft_rt::AsyncRuntime;
 use prost::Message;
@@ -13,9 +14,10 @@ use proto::peer::v1::recording_holder_server::RecordingHolder;
 use proto::stored::v1::{AssetChunk, RecordingPart};
 use tonic::{Request, Response, Status, Streaming};
 
-use super::changes::digests;
-use super::holder::Holder;
-use super::upload::IncomingPart;
+use super::assignment::LocalHolder;
+use super::holder::{Holder, not_a_holder};
+use super::holders::within;
+use super::upload::{CHUNK_TIMEOUT, IncomingPart};
 use crate::assets;
 use crate::errors;
 use crate::node::Node;
@@ -27,7 +29,7 @@ type Reply<T> = Result<Response<T>, Status>;
 
 pub(super) struct HolderService<RT: AsyncRuntime> {
     pub node: Node<RT>,
-    pub local: Option<Arc<Holder<RT>>>,
+    pub local: Arc<LocalHolder<RT>>,
 }
 
 impl<RT: AsyncRuntime> HolderService<RT> {
@@ -36,11 +38,9 @@ impl<RT: AsyncRuntime> HolderService<RT> {
     }
 
     /// Returns the holder, if the caller is a member.
-    fn holder_for<T>(&self, request: &Request<T>) -> Result<&Arc<Holder<RT>>, Status> {
+    fn holder_for<T>(&self, request: &Request<T>) -> Result<Arc<Holder<RT>>, Status> {
         self.authenticate(request)?;
-        self.local
-            .as_ref()
-            .ok_or_else(|| errors::unimplemented(error_text!("recording-not-a-holder")))
+        self.local.get().ok_or_else(not_a_holder)
     }
 
     fn pacer_for<T>(&self, request: &Request<T>) -> Result<Pacer<RT>, Status> {
@@ -86,7 +86,25 @@ impl<RT: AsyncRuntime> RecordingHolder for HolderService<RT> {
     ) -> Reply<api::UploadRecordingResponse> {
         let holder = self.holder_for(&request)?;
         let incoming = IncomingPart::start::<RT>(request.into_inner(), self.node.now()).await?;
-        incoming.store_locally(holder).await.map(Response::new)
+        incoming.store_locally(&holder).await.map(Response::new)
+    }
+
+    async fn store_copy(
+        &self,
+        request: Request<Streaming<peer::PartCopy>>,
+    ) -> Reply<api::UploadRecordingResponse> {
+        let (holder, mut pieces) = (self.holder_for(&request)?, request.into_inner());
+        let first = within::<RT, _>(CHUNK_TIMEOUT, pieces.message()).await?;
+        let Some(peer::HeldPart { part: Some(part), transcript, attribution, .. }) =
+            first.and_then(|piece| piece.held)
+        else {
+            return Err(errors::invalid_argument(error_text!("recording-upload-no-header")));
+        };
+        let audio = stream::try_unfold(pieces, |mut pieces| async move {
+            let next = within::<RT, _>(CHUNK_TIMEOUT, pieces.message()).await?;
+            Ok(next.map(|piece| (piece.data, pieces)))
+        });
+        holder.receive(part, audio.boxed(), transcript, attribution).await.map(Response::new)
     }
 
     async fn list(
@@ -128,8 +146,8 @@ impl<RT: AsyncRuntime> RecordingHolder for HolderService<RT> {
         request: Request<peer::ListDigestsRequest>,
     ) -> Reply<peer::PartDigests> {
         let pacer = self.pacer_for(&request)?;
-        let periods = digests(self.holder_for(&request)?.opened_store()?, request.get_ref().day);
-        paced(pacer, peer::PartDigests { periods }).await
+        let digests = self.holder_for(&request)?.list_digests(request.into_inner()).await?;
+        paced(pacer, digests).await
     }
 
     async fn list_parts(

@@ -11,6 +11,7 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
+use bytes::Bytes;
 use futures::{StreamExt, stream};
 use openraft_rt::{AsyncRuntime, Instant as _};
 use proto::api::v1::{PutTranscriptRequest, ReadRecordingRequest, UploadOutcome};
@@ -54,6 +55,8 @@ struct PeerProgress {
     /// Whether the peer has digests.
     has_digests: bool,
     needs_comparison: bool,
+    /// Whether all of the peer's parts have been listed or compared once.
+    is_compared: bool,
     /// The days that differ, each with the number of parts that the peer has in excess.
     days: Vec<(u64, u64)>,
     /// The same for the hours of the day that is being copied.
@@ -63,7 +66,7 @@ struct PeerProgress {
 }
 
 pub(super) async fn run<RT: AsyncRuntime>(holder: Arc<Holder<RT>>) {
-    let peers = Holders { node: holder.node.clone(), local: None };
+    let peers = Holders::remote(holder.node.clone());
     let mut progress = BTreeMap::<NodeId, PeerProgress>::new();
     let (mut version, mut next_warning, mut is_busy) = ((0, 0), RT::Instant::now(), false);
     loop {
@@ -77,13 +80,20 @@ pub(super) async fn run<RT: AsyncRuntime>(holder: Arc<Holder<RT>>) {
             progress.clear();
         }
         let mut links = peers.nearest_first();
+        links.retain(|_| !holder.is_departing());
         let members: BTreeSet<_> = links.iter().map(|link| link.node).collect();
         progress.retain(|node, _| members.contains(node));
         links.retain(|link| !link.is_suspect);
         for link in links {
             let HolderTransport::Remote(client, _) = &link.transport else { continue };
-            match progress.entry(link.node).or_default().advance(&holder, store, client).await {
-                Ok(has_more) => is_busy |= has_more,
+            let peer = progress.entry(link.node).or_default();
+            match peer.advance(&holder, store, client).await {
+                Ok(has_more) => {
+                    is_busy |= has_more;
+                    peer.is_compared |= !has_more && !peer.needs_comparison && !store.is_indexing();
+                }
+                // The peer has only just been chosen, or is no longer a holder.
+                Err(status) if status.code() == Code::Unimplemented => {}
                 Err(status) if RT::Instant::now() >= next_warning => {
                     next_warning = RT::Instant::now() + WARNING_INTERVAL;
                     let (node, why) = (link.node, status.message());
@@ -95,7 +105,19 @@ pub(super) async fn run<RT: AsyncRuntime>(holder: Arc<Holder<RT>>) {
         // Peers mostly offer the same parts, so a sum would count them repeatedly.
         let missing = progress.values().map(PeerProgress::missing_count).max();
         holder.status.missing_parts.store(missing.unwrap_or(0), Ordering::Relaxed);
+        holder.status.is_compared.store(is_compared(&holder, &progress), Ordering::Release);
     }
+}
+
+/// Returns whether the state lists this holder, and it has compared its parts with all others'.
+fn is_compared<RT: AsyncRuntime>(
+    holder: &Holder<RT>,
+    progress: &BTreeMap<NodeId, PeerProgress>,
+) -> bool {
+    let (view, own) = (holder.node.state().view(), holder.node.number());
+    let mut listed = view.centre().recording_holders().map(|it| it.node.0);
+    view.centre().remaining_holders().any(|it| it.node.0 == own)
+        && listed.all(|node| node == own || progress.get(&node).is_some_and(|it| it.is_compared))
 }
 
 /// Returns those of a peer's `parts` that this holder lacks, or has only in quarantine or without
@@ -265,15 +287,20 @@ async fn copy<RT: AsyncRuntime>(
     }
 }
 
+/// Reads a range of a peer's audio, yielding to Raft's traffic.
+pub(super) async fn fetch_range<RT: AsyncRuntime>(
+    mut client: HolderClient<RT>,
+    range: ReadRecordingRequest,
+) -> Result<Bytes, Status> {
+    let chunks = within::<RT, _>(CALL_TIMEOUT, client.copy_audio(range)).await?;
+    assets::receive::<RT>(chunks.into_inner(), RANGE_BYTES_MAX).await
+}
+
 fn fetch_audio<RT: AsyncRuntime>(client: HolderClient<RT>, part: &RecordingPart) -> AudioStream {
     let (contact, started_ms, length) = (part.contact.clone(), part.started_ms, RANGE_BYTES_MAX);
     let ranges = stream::iter((0..part.bytes).step_by(length as usize)).then(move |offset| {
         let request = ReadRecordingRequest { contact: contact.clone(), started_ms, offset, length };
-        let mut client = client.clone();
-        async move {
-            let chunks = within::<RT, _>(CALL_TIMEOUT, client.copy_audio(request)).await?;
-            assets::receive::<RT>(chunks.into_inner(), length).await
-        }
+        fetch_range(client.clone(), request)
     });
     ranges.boxed()
 }

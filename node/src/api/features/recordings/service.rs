@@ -12,6 +12,7 @@ use openraft_rt::AsyncRuntime;
 use proto::api::v1 as api;
 use proto::api::v1::recordings_server::Recordings;
 use proto::peer::v1::{GetPartRequest, HeldPart};
+use proto::stored::v1::submission::Command as Group;
 use proto::stored::v1::{RecordingPart, RecordingTranscript};
 use storage::recordings::PartEntry;
 use tonic::{Code, Request, Response, Status, Streaming};
@@ -253,6 +254,16 @@ impl<RT: AsyncRuntime> Recordings for RecordingService<RT> {
     ) -> Result<Response<api::Answer>, Status> {
         let (caller, request) = (authenticated_caller(&message)?, message.into_inner());
         self.erase_parts(caller, request).await
+    }
+
+    async fn submit(
+        &self,
+        message: Request<api::SubmitHolderRequest>,
+    ) -> Result<Response<api::Answer>, Status> {
+        let caller = authenticated_caller(&message)?;
+        let api::SubmitHolderRequest { request, reason, command } = message.into_inner();
+        let command = command.map(Group::Holder);
+        self.context.administration.administer_checked(caller, request, reason, command, None).await
     }
 
     async fn claim_transcription(

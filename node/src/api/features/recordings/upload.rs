@@ -22,7 +22,7 @@ use crate::assets;
 use crate::errors;
 use crate::peers::Pacer;
 
-const CHUNK_TIMEOUT: Duration = Duration::from_secs(20);
+pub(super) const CHUNK_TIMEOUT: Duration = Duration::from_secs(20);
 
 /// A validated part whose audio is still arriving.
 pub(super) struct IncomingPart {
@@ -63,6 +63,9 @@ impl IncomingPart {
         let link = match offered.await {
             Ok((response, link)) if response.outcome() == UploadOutcome::Unspecified => link,
             Ok((response, _)) => return Ok(response),
+            Err(status) if status.code() == Code::NotFound && holders.is_holder_expected() => {
+                return Err(errors::unavailable(error_text!("recording-store-not-open")));
+            }
             Err(status) if status.code() == Code::NotFound => {
                 return Ok(UploadRecordingResponse { outcome: UploadOutcome::NoHolders.into() });
             }

@@ -4,10 +4,12 @@ use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 
 use acd::ids::SiteId;
+use acd::level;
 use openraft_rt::AsyncRuntime;
 use proto::api::v1 as api;
 
 use crate::api::reads::service::ReadsService;
+use crate::leader::HolderReports;
 use crate::peers::Vitals;
 use crate::raft::NodeId;
 
@@ -95,14 +97,25 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
         let inventories = self.inventories();
         let staying = nodes.iter().filter(|status| !status.leaving && is_reachable(status));
         let staying: Vec<_> = staying.map(|status| status.node).collect();
+        let own = &self.node;
+        let reports = HolderReports::new(own.peer_probes(), own.number(), own.vitals());
         for status in nodes {
             let others = staying.iter().filter(|other| **other != status.node);
             let remaining: Vec<_> = others.filter_map(|other| inventories.get(other)).collect();
             let mut copies = last_copies(inventories.get(&status.node), &remaining);
             copies.island |= !is_reachable(status) && self.may_site_be_island(&status.site);
+            let view = own.state().view();
+            if view.centre().version() >= level::DEFAULT_HOLDERS
+                && (status.leaving || reports.get(status.node).is_none())
+            {
+                // The removal waits by the same rule.
+                let is_last = reports.may_have_last_copy(view.centre(), status.node);
+                copies.recordings = is_last.then_some(true).or(copies.recordings.map(|_| false));
+            }
             status.last_copies = Some(copies);
             status.holds_recordings =
-                inventories.get(&status.node).is_some_and(|it| it.holds_recordings);
+                view.centre().recording_holder(acd::ids::NodeId(status.node)).is_some()
+                    || inventories.get(&status.node).is_some_and(|it| it.holds_recordings);
         }
     }
 
@@ -138,7 +151,7 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
             lacks_assets,
             has_ca_key: node.has_ca_key(),
             has_island: merge.is_some_and(|merge| merge.has_island),
-            holds_recordings: node.own_vitals().holder.is_some(),
+            holds_recordings: node.own_vitals().holder.status().is_some(),
             vitals: node.vitals(),
         };
         peers.chain([(node.number(), own)]).collect()

@@ -33,6 +33,7 @@ fn plan_input(sites: &[&str], voter_count: usize) -> PlanInput {
         skewed: BTreeSet::new(),
         is_stable: true,
         ca_key_holders: BTreeSet::new(),
+        with_recordings: BTreeSet::new(),
         missing_ranges: BTreeMap::new(),
         lacking_assets: BTreeSet::new(),
         with_island: BTreeSet::new(),
@@ -267,6 +268,16 @@ fn sole_holder_of_records_stays_until_replicated() {
     );
     input.ready.remove(&2);
     assert_eq!(next_step(&input), None, "one of the nodes is unreachable");
+}
+
+#[test]
+fn last_holder_of_recordings_stays_even_if_it_is_gone() {
+    let mut input = plan_input(&["kyiv", "lviv", "dnipro", "odesa"], 3);
+    input.desired.get_mut(&4).unwrap().is_retiring = true;
+    (input.with_recordings, input.gone) = (BTreeSet::from([4]), BTreeSet::from([4]));
+    assert_eq!(next_step(&input), None);
+    input.with_recordings.clear();
+    assert_eq!(next_step(&input), Some(MembershipStep::DropLearner(4)));
 }
 
 #[test]

@@ -11,7 +11,7 @@ fn id_of(part: &RecordingPart) -> String {
 
 impl StoreFixture {
     /// Closes a call from `customer`, and stores its recording on both holders.
-    async fn record_call(&self, id: &str, customer: &str) -> RecordingPart {
+    pub(super) async fn record_call(&self, id: &str, customer: &str) -> RecordingPart {
         let attributes = Attributes::default().with_prepended("from", customer).unwrap();
         let attributes = attributes.as_bytes().to_vec().into();
         let enqueue = stored::Enqueue { attributes, ..call(id, "billing") };
@@ -36,7 +36,7 @@ impl StoreFixture {
         settled(upload).await.map(|response| response.outcome())
     }
 
-    async fn erase_customer(&self) {
+    pub(super) async fn erase_customer(&self) {
         let (request, customer) = (Some(request()), CUSTOMER.to_owned());
         let erase = api::EraseCustomerRequest { request, reason: None, customer };
         let erase = async || self.0.administration(1, ADMIN).erase_customer(erase.clone()).await;
@@ -58,7 +58,7 @@ impl StoreFixture {
         .await;
     }
 
-    async fn wait_alarm(&self, id: &str, is_raised: bool) {
+    pub(super) async fn wait_alarm(&self, id: &str, is_raised: bool) {
         wait_until("the alarm changes", || {
             let view = self.0.cluster.node(1).state().view();
             let alarms = view.centre().alarms();

@@ -1,0 +1,63 @@
+//! Recordings in off-site backups.
+
+use acd::command::Put;
+use acd::features::backups::limits::KEEP_DEFAULT;
+use acd::features::backups::{BackupCommand, BackupSettings};
+
+use super::*;
+
+/// Returns the files below `dir` whose names end with `suffix`, in order.
+fn files_below(dir: &Path, suffix: &str) -> Vec<PathBuf> {
+    let paths = fs::read_dir(dir).into_iter().flatten().flatten().map(|entry| entry.path());
+    let mut files: Vec<_> = paths
+        .flat_map(|it| if it.is_dir() { files_below(&it, suffix) } else { vec![it] })
+        .collect();
+    files.retain(|file| file.to_string_lossy().ends_with(suffix));
+    files.sort();
+    files
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn lost_parts_return_from_the_destination_and_erased_ones_leave_it() {
+    let (mut store, dir) = (StoreFixture::open().await, tempfile::tempdir().unwrap());
+    let files = |suffix| files_below(dir.path(), suffix);
+    let erased = store.record_call("erased", CUSTOMER).await;
+    let kept = RecordingPart { bytes: WAV_BYTES as u64, ..part("kept-call", "billing", 1) };
+    store.upload(2, &kept).await;
+    store.wait_mirrored(&kept).await;
+    store.transcribe(&kept, "refund").await.unwrap();
+    let (destination, keep_ms) = (dir.path().display().to_string(), KEEP_DEFAULT.0);
+    let settings = BackupSettings { destination, keep_ms, recordings: true, ..Default::default() };
+    store.apply(Put::new(settings)).await;
+    store.apply(BackupCommand::Start).await;
+    let counts = || [".wav", ".meta", ".text", ".retired"].map(|suffix| files(suffix).len());
+    wait_until("both parts are uploaded", || counts() == [2, 1, 1, 0]).await;
+    for file in [files(".wav"), files(".text")].concat() {
+        let content = String::from_utf8_lossy(&fs::read(file).unwrap()).into_owned();
+        assert!(!["RIFF\0", "kept-call", "refund"].iter().any(|it| content.contains(it)));
+    }
+    let modified = || fs::metadata(&files(".text")[0]).unwrap().modified().unwrap();
+    let uploaded = modified();
+
+    store.erase_customer().await;
+    for node in [2, 3] {
+        store.0.cluster.stop(node).await;
+        fs::remove_dir_all(store.0.cluster.data(node).join("audio")).unwrap();
+    }
+    for node in [2, 3] {
+        store.0.cluster.start(node).await;
+    }
+    store.0.cluster.wait_serving(1).await;
+    store.apply(BackupCommand::Start).await;
+    store.wait_mirrored(&kept).await;
+    assert!(store.read(1, "lida", &kept).await.unwrap() == wav(kept.bytes)[..RANGE_BYTES]);
+    assert_eq!(store.search("lida", search_for("refund")).await, ["kept-call"]);
+    wait_until("the erased part is retired", || counts() == [2, 1, 1, 1]).await;
+    assert!([2, 3].iter().all(|node| store.files(*node, &erased).is_empty()));
+
+    // The earlier backups expire.
+    files(".manifest").iter().rev().skip(1).for_each(|file| fs::remove_file(file).unwrap());
+    store.apply(BackupCommand::Start).await;
+    wait_until("the erased part is deleted", || counts() == [1, 0, 1, 0]).await;
+    assert_eq!(modified(), uploaded, "a part is uploaded once");
+}
