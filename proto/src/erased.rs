@@ -15,11 +15,20 @@
 //! backup already reflects the erasure. Data recorded about the customer after that entry is kept.
 //! For a connector that has been offline since before the backup, this list is the only source of
 //! the recordings that it must delete.
+//!
+//! An encrypted list is text too: the line `encrypted`, and an [encrypted file](crate::encrypted)
+//! in Base64. Earlier releases reject that line, instead of taking the list for an empty one.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
+use std::io;
 use std::path::PathBuf;
 use std::str::FromStr;
+
+use data_encoding::BASE64;
+
+use crate::api::v1::FileKey;
+use crate::encrypted::{Encrypter, is_encrypted};
 
 /// The comment written at the top of a file that lists erased customers.
 const HEADER_COMMENT: &str = "\
@@ -27,6 +36,14 @@ const HEADER_COMMENT: &str = "\
 # `quorumcall node restore --erased` reads this.
 # Whoever has it can try out whether a number is in it: keep it as you keep backups, but not among them.
 ";
+
+/// The beginning of an encrypted list.
+const ENCRYPTED_HEADER: &str = "\
+# Quorumcall's erasures, objections and revocations. `quorumcall snapshot restore --erased` decrypts them.
+encrypted
+";
+/// A multiple of 3, so that only the last line of Base64 has padding.
+const ENCRYPTED_LINE_BYTES: usize = 72;
 
 /// A list of the customers whose personal data was erased, kept outside the cluster.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -56,6 +73,39 @@ pub fn named(input: &str) -> Option<PathBuf> {
         "none" => Some("/dev/null".into()),
         file => Some(file.into()),
     }
+}
+
+/// Encrypts the text of a list, and returns the result as text.
+///
+/// # Errors
+///
+/// Fails if the key is malformed.
+pub fn format_encrypted(list: &str, key: FileKey) -> io::Result<String> {
+    let (mut encrypter, mut bytes) = Encrypter::with_file_key(key)?;
+    // The encrypter copies its backlog for each chunk, so a large list is split.
+    for piece in list.as_bytes().chunks(crate::backup::PIECE_BYTES) {
+        bytes.extend(encrypter.push(piece)?);
+    }
+    bytes.extend(encrypter.end()?);
+    let lines = bytes.chunks(ENCRYPTED_LINE_BYTES).map(|line| BASE64.encode(line) + "\n");
+    Ok(ENCRYPTED_HEADER.to_owned() + &String::from_iter(lines))
+}
+
+/// Returns the encrypted file in the text of an encrypted list, or `None` for a list in clear text.
+///
+/// # Errors
+///
+/// Fails if the Base64 is damaged, or holds no encrypted file.
+pub fn parse_encrypted(text: &str) -> io::Result<Option<Vec<u8>>> {
+    let lines = text.trim_start_matches('\u{feff}').lines().map(str::trim);
+    let mut lines = lines.filter(|line| !line.is_empty() && !line.starts_with('#'));
+    if lines.next() != Some("encrypted") {
+        return Ok(None);
+    }
+    let bytes = BASE64.decode(String::from_iter(lines).as_bytes()).map_err(io::Error::other)?;
+    let is_complete = is_encrypted(&bytes[..])?.0;
+    // Otherwise a list that was cut off after its first line would pass for an empty one.
+    if is_complete { Ok(Some(bytes)) } else { Err(io::ErrorKind::InvalidData.into()) }
 }
 
 impl fmt::Display for ErasedList {

@@ -121,22 +121,6 @@ pub fn open(path: &Path) -> io::Result<File> {
     }
 }
 
-/// Opens `path` as a seekable file, so that it can be read more than once. A stream is first copied
-/// to an unnamed file in `TMPDIR`.
-///
-/// # Errors
-///
-/// Fails if [`open`] or the copy fails.
-pub fn open_seekable(path: &Path) -> io::Result<File> {
-    let file = open(path)?;
-    let kind = file.metadata()?.file_type();
-    // A character device may never end, and `/dev/null` needs no copy.
-    if kind.is_file() || kind.is_block_device() || kind.is_char_device() {
-        return Ok(file);
-    }
-    temporary_copy(file)
-}
-
 /// Copies a stream to a private, unnamed file in `TMPDIR`, and returns that file positioned at its
 /// start.
 ///

@@ -15,7 +15,7 @@ use i18n::{Language, tr};
 use lab::bench::BenchArgs;
 use lab::demo::DemoArgs;
 use lab::replay::ReplayArgs;
-use node::program::LogFormat;
+use node::program::{LogFormat, RestoreArguments};
 
 use crate::completions::CompletionsArgs;
 use crate::explain::{self, ExplainArgs};
@@ -43,7 +43,10 @@ enum Command {
     ///
     /// The first start creates the site and prints a sign-in link. Later starts resume the site
     /// with the same options. See docs/start/serve.md.
-    Serve(ServeArgs),
+    Serve(Box<ServeArgs>),
+    /// `snapshot restore`, which is the daemon's `restore`.
+    #[command(skip)]
+    Restore(Box<RestoreArguments>),
     #[command(flatten)]
     Ask(cli::Command),
     /// Import a contact centre from another system's configuration.
@@ -95,9 +98,8 @@ impl Command {
     /// Returns whether the command is a daemon with `--log-format json`.
     fn has_json_log(&self) -> bool {
         match self {
-            Self::Gateway(GatewayVerb::Run { run, .. }) | Self::Serve(ServeArgs { run, .. }) => {
-                run.log_format == LogFormat::Json
-            }
+            Self::Gateway(GatewayVerb::Run { run, .. }) => run.log_format == LogFormat::Json,
+            Self::Serve(args) => args.run.log_format == LogFormat::Json,
             _ => false,
         }
     }
@@ -113,10 +115,13 @@ impl Command {
 }
 
 /// Returns the complete CLI definition for help, completions and manual pages, in which
-/// `quorumcall node` has both the operator's and the daemon's subcommands.
+/// `quorumcall node` has both the operator's and the daemon's subcommands, and `snapshot` has its
+/// `restore`.
 pub fn whole() -> clap::Command {
     let daemon = node::program::Arguments::command();
-    CommandLine::command().mut_subcommand("node", |node| {
+    let restore = daemon.find_subcommand("restore").map(|verb| verb.clone().display_order(None));
+    let program = CommandLine::command().mut_subcommand("snapshot", |it| it.subcommands(restore));
+    program.mut_subcommand("node", |node| {
         // List the daemon's subcommands after the operator's instead of interleaving them.
         let verbs = daemon.get_subcommands().map(|verb| verb.clone().display_order(None));
         node.about("Manage cluster nodes and run the node daemon").subcommands(verbs)
@@ -161,6 +166,12 @@ fn parse(mut arguments: Vec<OsString>) -> Result<CommandLine, clap::Error> {
             // A daemon subcommand gets here only if options precede it.
             let message = tr!("node-daemon-options-misplaced", verb);
             return Err(cli::usage_error(whole(), ErrorKind::ArgumentConflict, &message));
+        }
+        if let Some(("snapshot", snapshot)) = matches.subcommand()
+            && let Some(("restore", restore)) = snapshot.subcommand()
+        {
+            let command = Command::Restore(FromArgMatches::from_arg_matches(restore)?);
+            return Ok(CommandLine { options: Options::from_arg_matches(&matches)?, command });
         }
         CommandLine::from_arg_matches(&matches)
     };
@@ -261,6 +272,7 @@ fn dispatch(program: CommandLine, out: &mut impl Write, err: &mut impl Write) ->
     let done = match command {
         // The demo streams its output and chooses its own exit code.
         Command::Demo(args) => return lab::demo::run(&args, out, err),
+        Command::Restore(args) => return node::program::restore(&args),
         Command::Gateway(verb) => verb.run(options.output),
         Command::Serve(args) => serve::run(&args, &options).map(|()| String::new().into()),
         Command::Ssh(verb) => Ok(verb.authorized_keys_output()),

@@ -212,7 +212,9 @@ const SECTIONS: &[Section] = &[
             "E-BACKUP-FILE";
             "E-BACKUP-NOT-EMPTY";
             "E-BACKUP-ADMIN";
+            "E-BACKUP-NO-CA";
             "E-ERASED-LIST";
+            "E-ERASED-MISSING";
             "E-PASSPHRASE-MISSING";
             "E-PASSPHRASE-WRONG";
         },

@@ -24,7 +24,7 @@ const CONSOLE_COMMANDS: [(&str, &str); 5] = [
     ("quit", "quit the console"),
 ];
 /// Commands that act on the local machine and are not offered in the console.
-pub(super) const LOCAL_COMMANDS: [&str; 3] = ["context", "snapshot check", "snapshot restore"];
+pub(super) const LOCAL_COMMANDS: [&str; 2] = ["context", "snapshot check"];
 /// The maximum number of completions shown at the command prompt.
 const SUGGESTIONS_MAX: usize = 8;
 

@@ -33,6 +33,7 @@
 //! [`durations`] parses durations.
 
 mod advice;
+pub mod backups;
 mod bundle;
 mod choice;
 mod compat;

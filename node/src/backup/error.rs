@@ -1,10 +1,10 @@
 //! Backup and restore errors.
 
 use std::io;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
+use backup::ErrorKind;
 use i18n::tr;
-use proto::backup::BadBackup;
 use storage::StorageError;
 
 use crate::explain::{Explain, Explanation};
@@ -18,6 +18,8 @@ pub enum BackupError {
     Identity(#[from] IdentityError),
     /// Starting the cluster's new epoch failed.
     Recovery(#[from] RecoveryError),
+    /// The backup cannot be found, read or decrypted.
+    Archive(#[from] backup::Error),
     /// A file or directory cannot be read or written.
     File {
         path: PathBuf,
@@ -33,6 +35,19 @@ pub enum BackupError {
         path: PathBuf,
         what: String,
     },
+    /// No list of erasures, objections and revocations was found.
+    ListMissing {
+        /// The off-site destination, if it was not searched.
+        destination: Option<String>,
+    },
+    /// The latest list is damaged, or has an unknown passphrase.
+    ListUnreadable {
+        why: String,
+    },
+    /// The newest backup of a location lacks the CA key.
+    NoCa {
+        backup: String,
+    },
     /// The target directory is not empty.
     NotEmpty {
         path: PathBuf,
@@ -45,11 +60,11 @@ pub enum BackupError {
     Sealed {
         given: bool,
     },
-    /// The whole file is encrypted, and the passphrase is missing or wrong.
-    Encrypted {
-        given: bool,
-    },
-    /// The principal chosen to receive the admin identity from the new CA is invalid.
+    /// The backup is encrypted, and the passphrase is missing.
+    Encrypted,
+    /// The operator pressed Ctrl-C at a prompt.
+    Interrupted,
+    /// The principal chosen to receive the admin identity is invalid.
     Admin {
         what: String,
     },
@@ -67,14 +82,12 @@ impl BackupError {
         }
     }
 
-    pub(super) fn bad(path: &std::path::Path, what: impl Into<String>) -> Self {
-        Self::Corrupt { path: path.to_owned(), what: what.into() }
+    pub(crate) fn file(path: &Path) -> impl FnOnce(io::Error) -> Self {
+        move |error| Self::File { path: path.to_owned(), error }
     }
-}
 
-impl From<BadBackup> for BackupError {
-    fn from(bad: BadBackup) -> Self {
-        Self::Corrupt { path: PathBuf::new(), what: bad.to_string() }
+    pub(super) fn bad(path: &Path, what: impl Into<String>) -> Self {
+        Self::Corrupt { path: path.to_owned(), what: what.into() }
     }
 }
 
@@ -84,6 +97,17 @@ impl Explain for BackupError {
             Self::Storage(error) => error.explain(),
             Self::Identity(error) => error.explain(),
             Self::Recovery(error) => error.explain(),
+            Self::Archive(backup::Error { kind, what, why, remedy }) => {
+                let code = match kind {
+                    ErrorKind::InvalidArgument => "E-INVALID-ARGUMENT",
+                    ErrorKind::NotFound => "E-NOT-FOUND",
+                    ErrorKind::S3 | ErrorKind::Archived => "E-OBJECT-STORAGE",
+                    ErrorKind::Damaged => "E-BACKUP-DAMAGED",
+                    ErrorKind::Passphrase => "E-PASSPHRASE-WRONG",
+                    _ => "E-BACKUP-FILE",
+                };
+                Explanation::new(code, what, why, remedy)
+            }
             Self::File { path, error } => Explanation::new(
                 "E-BACKUP-FILE",
                 tr!("file-unusable", file = path.display()),
@@ -101,6 +125,27 @@ impl Explain for BackupError {
                 tr!("restore-bad-erasure-list", file = path.display()),
                 what.clone(),
                 "specify the most recent file written by `quorumcall customer erased`",
+            ),
+            Self::ListMissing { destination } => Explanation::new(
+                "E-ERASED-MISSING",
+                tr!("restore-list-needed"),
+                tr!("restore-list-missing"),
+                match destination {
+                    Some(destination) => tr!("restore-list-destination-remedy", destination),
+                    None => tr!("restore-list-missing-remedy").to_owned(),
+                },
+            ),
+            Self::ListUnreadable { why } => Explanation::new(
+                "E-ERASED-MISSING",
+                tr!("restore-list-needed"),
+                why,
+                tr!("restore-list-unreadable-remedy"),
+            ),
+            Self::NoCa { backup } => Explanation::new(
+                "E-BACKUP-NO-CA",
+                tr!("restore-bad-backup", file = backup),
+                tr!("restore-no-ca"),
+                tr!("restore-no-ca-remedy"),
             ),
             Self::NotEmpty { path } => Explanation::new(
                 "E-BACKUP-NOT-EMPTY",
@@ -128,17 +173,17 @@ impl Explain for BackupError {
                 "supply the correct passphrase; if it is lost, use --new-authority to create a \
                  new CA, and reissue all identities",
             ),
-            Self::Encrypted { given: false } => Explanation::new(
+            Self::Encrypted => Explanation::new(
                 "E-PASSPHRASE-MISSING",
                 "cannot restore the backup",
                 "it is encrypted by a passphrase",
-                "supply the passphrase with --passphrase-file FILE",
+                tr!("restore-key-remedy"),
             ),
-            Self::Encrypted { given: true } => Explanation::new(
-                "E-PASSPHRASE-WRONG",
-                "cannot restore the backup",
-                "it is encrypted by another passphrase, or its beginning is damaged",
-                "provide the correct passphrase; the backup cannot be read without it",
+            Self::Interrupted => Explanation::new(
+                "E-INTERRUPTED",
+                tr!("error-nothing-done"),
+                tr!("passphrase-prompt-interrupted"),
+                tr!("remedy-run-again"),
             ),
             Self::Admin { what } => Explanation::new(
                 "E-BACKUP-ADMIN",

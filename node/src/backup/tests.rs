@@ -2,7 +2,9 @@
 
 mod gaps;
 mod incremental;
+mod lists;
 mod safeguards;
+mod sources;
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -10,9 +12,13 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use acd::channel::Channel;
-use acd::command::{ClusterCommand, Command, ConfigCommand, ContactCommand, Enqueue, Submission};
+use acd::command::{
+    ClusterCommand, Command, ConfigCommand, ContactCommand, Enqueue, Put, Submission,
+};
 use acd::config::QueueConfig;
 use acd::event::{ContactEvent, Event};
+use acd::features::backups::BackupSettings;
+use acd::features::backups::limits::KEEP_DEFAULT;
 use acd::ids::{ContactId, NodeId, PrincipalId, QueueId, SiteId};
 use acd::limits::CLUSTER_VERSION_MAX;
 use acd::record::Record;
@@ -20,6 +26,7 @@ use acd::roles::{Role, Roles};
 use acd::text::Label;
 use acd::time::LogTime;
 use acd::{Centre, FIRST_EPOCH};
+use backup::SavedList;
 use proto::encrypted::Encrypter;
 use proto::erased::{ErasedList, hashed};
 use rand::SeedableRng;
@@ -27,9 +34,11 @@ use rand::rngs::StdRng;
 use storage::SnapshotStore;
 use storage::records::{LoggedRecord, MemoryIndex, RecordStore};
 
+use super::chunks::BackupInputs;
 use super::*;
-use crate::config::Profile;
+use crate::config::{NodeConfig, Profile};
 use crate::environment::RealDisk;
+use crate::explain::Explain;
 use crate::identity::{CertificateAuthority, ClusterId, Identity, Validity};
 use crate::raft::{LeaderId, LogId, Member, Membership, SnapshotMeta, StoredMembership};
 use crate::recovery::inspect_dir;
@@ -115,12 +124,14 @@ fn centre() -> (Centre, Vec<LoggedRecord>) {
 struct Fixture {
     dir: tempfile::TempDir,
     ca: CertificateAuthority,
+    /// The directory that the backups name as their off-site destination.
+    off_site: Option<PathBuf>,
 }
 
 impl Fixture {
     fn new() -> Self {
         let ca = CertificateAuthority::create(CLUSTER, validity(), &mut seeded_rng()).unwrap();
-        Self { dir: tempfile::tempdir().unwrap(), ca }
+        Self { dir: tempfile::tempdir().unwrap(), ca, off_site: None }
     }
 
     fn path(&self, name: &str) -> PathBuf {
@@ -151,7 +162,15 @@ impl Fixture {
         let source = self.path("source");
         let _ = fs::remove_dir_all(&source);
         let disk = Arc::new(RealDisk::new(&source));
-        let (centre, records) = centre();
+        let (mut centre, records) = centre();
+        if let Some(dir) = &self.off_site {
+            let destination = dir.display().to_string();
+            let settings =
+                BackupSettings { destination, keep_ms: KEEP_DEFAULT.0, ..Default::default() };
+            let put =
+                Submission::new(PrincipalId::new("olena").unwrap(), Put::new(settings).into());
+            centre.apply(2, LogTime(NOW_MS - 1_000), put, &mut Vec::new()).unwrap();
+        }
         let store = RecordStore::open(disk.clone(), Box::new(MemoryIndex::default())).unwrap();
         store.write_segment(0..=20, records).unwrap();
         store.write_segment(21..=30, Vec::new()).unwrap();
@@ -203,35 +222,42 @@ impl Fixture {
         Ok(file)
     }
 
-    fn request(&self, file: &Path, passphrase: Option<&str>) -> Request {
-        Request {
-            file: file.to_owned(),
+    fn write_list(&self, name: &str, list: &SavedList) -> PathBuf {
+        fs::write(self.path(name), list.to_string()).unwrap();
+        self.path(name)
+    }
+
+    /// Returns a request that accepts the loss of later erasures.
+    fn request(&self, source: &Path, passphrase: Option<&str>) -> RestoreRequest {
+        RestoreRequest {
+            source: source.to_owned(),
             data_dir: self.path("restored"),
-            site: SiteId::new("odesa").unwrap(),
-            listen: "0.0.0.0:7400".into(),
-            address: "odesa-1:7400".into(),
-            profile: Profile::Metro,
-            passphrase: passphrase.map(|text| Passphrase::new(text).unwrap()),
-            ca: None,
-            new_ca: false,
-            admin: None,
-            validity: validity().into(),
-            random_ids: (0xfeed, 1 << 63, 0xc2),
-            reason: None,
-            lists: Vec::new(),
+            passphrase: passphrase.map(str::to_owned),
+            lists: vec!["/dev/null".into()],
             now_ms: NOW_MS,
-            is_check: false,
+            ..RestoreRequest::default()
         }
     }
 }
 
-#[tokio::test]
-async fn restore_recovers_state_records_and_ca() {
+/// Places the restored node at the site `odesa`.
+fn place(facts: &BackupFacts) -> Result<NewNode, BackupError> {
+    let site = SiteId::new("odesa").unwrap();
+    let config = NodeConfig::new(facts.node, site, "odesa-1:7400", "".into(), Profile::Metro);
+    Ok(NewNode { config, preferred_admin: None })
+}
+
+fn run(request: &RestoreRequest) -> Result<Restored, BackupError> {
+    restore(request, &mut (), place)
+}
+
+#[test]
+fn restore_recovers_state_records_and_ca() {
     let world = Fixture::new();
     let file = world.save(Some(SECRET));
     // Simulate a freshly created file system.
     fs::create_dir_all(world.path("restored/lost+found")).unwrap();
-    let restored = restore(world.request(&file, Some(SECRET)), &mut seeded_rng()).await.unwrap();
+    let restored = run(&world.request(&file, Some(SECRET))).unwrap();
     let (centre, records) = centre();
     assert_eq!(restored.state_hash, centre.state_hash());
     assert_eq!((restored.node, restored.last_index, restored.segments), (NodeId(1_002), 40, 3));
@@ -245,7 +271,7 @@ async fn restore_recovers_state_records_and_ca() {
     let again = survey.replay.as_ref().unwrap().centre();
     let members: Vec<_> = again.nodes().map(|(node, site)| (node.0, site.as_str())).collect();
     assert_eq!(members, [(1_002, "odesa")]);
-    assert_eq!(again.epoch(), 1 << 63);
+    assert!(again.epoch() >= 1 << 63);
     assert!(again.contact(&callback_id()).is_some());
     let disk = Arc::new(RealDisk::new(&data));
     let store = RecordStore::open(disk, Box::new(MemoryIndex::default())).unwrap();
@@ -258,50 +284,45 @@ async fn restore_recovers_state_records_and_ca() {
     assert!(!data.join("operator.identity").exists() && !data.join("restoring").exists());
 }
 
-#[tokio::test]
-async fn restore_without_ca_creates_one_and_admin_identity() {
+#[test]
+fn restore_without_ca_creates_one_and_admin_identity() {
     let world = Fixture::new();
     let file = world.save(None);
     let named = PrincipalId::new("petro").unwrap();
-    let mismatched = Request { admin: Some(named), ..world.request(&file, None) };
-    assert!(matches!(restore(mismatched, &mut seeded_rng()).await, Err(BackupError::Admin { .. })));
+    let mismatched = RestoreRequest { admin: Some(named), ..world.request(&file, None) };
+    assert!(matches!(run(&mismatched), Err(BackupError::Admin { .. })));
     assert!(!world.path("restored").exists());
-    let restored = restore(world.request(&file, None), &mut seeded_rng()).await.unwrap();
+    let restored = run(&world.request(&file, None)).unwrap();
     assert_eq!(restored.operator, Some(PrincipalId::new("olena").unwrap()));
-    assert_eq!(restored.cluster, ClusterId(0xc2));
+    assert!(restored.is_new_ca && restored.cluster != CLUSTER);
     let data = world.path("restored");
     let operator = Identity::load(&data.join("operator.identity")).unwrap();
     operator.check(NOW_MS).unwrap();
     assert_eq!(inspect_dir(&data, NOW_MS).unwrap().report.findings, []);
 }
 
-#[tokio::test]
-async fn restore_accepts_separately_stored_ca() {
+#[test]
+fn restore_accepts_separately_stored_ca() {
     let world = Fixture::new();
     let file = world.save(None);
     let load = |ca: &CertificateAuthority| {
         CertificateAuthority::from_pem(Path::new("ca.pem"), ca.to_pem().as_bytes()).unwrap()
     };
     let other = CertificateAuthority::create(ClusterId(7), validity(), &mut seeded_rng()).unwrap();
-    let mismatched = Request { ca: Some(load(&other)), ..world.request(&file, None) };
-    assert!(matches!(
-        restore(mismatched, &mut seeded_rng()).await,
-        Err(BackupError::Corrupt { .. })
-    ));
-    let with_own_ca = Request { ca: Some(load(&world.ca)), ..world.request(&file, None) };
-    let restored = restore(with_own_ca, &mut seeded_rng()).await.unwrap();
+    let mismatched = RestoreRequest { ca: Some(load(&other)), ..world.request(&file, None) };
+    assert!(matches!(run(&mismatched), Err(BackupError::Corrupt { .. })));
+    let with_own_ca = RestoreRequest { ca: Some(load(&world.ca)), ..world.request(&file, None) };
+    let restored = run(&with_own_ca).unwrap();
     assert_eq!((restored.cluster, restored.operator), (CLUSTER, None));
 }
 
-#[tokio::test]
-async fn ca_key_requires_passphrase() {
+#[test]
+fn ca_key_requires_passphrase() {
     let world = Fixture::new();
     let file = world.save(Some(SECRET));
-    let none = restore(world.request(&file, None), &mut seeded_rng()).await.unwrap_err();
+    let none = run(&world.request(&file, None)).unwrap_err();
     assert!(matches!(none, BackupError::Sealed { given: false }), "{none}");
-    let invalid = restore(world.request(&file, Some("another passphrase")), &mut seeded_rng())
-        .await
-        .unwrap_err();
+    let invalid = run(&world.request(&file, Some("another passphrase"))).unwrap_err();
     assert!(matches!(invalid, BackupError::Sealed { given: true }), "{invalid}");
     assert!(!world.path("restored").exists(), "nothing is created");
     assert!(Passphrase::new("short").is_err());
@@ -312,12 +333,12 @@ async fn ca_key_requires_passphrase() {
         assert!(!bytes.windows(secret.len()).any(|window| window == secret));
     }
     // A lost passphrase can be worked around with a new CA.
-    let forgotten = Request { new_ca: true, ..world.request(&file, None) };
-    assert!(restore(forgotten, &mut seeded_rng()).await.unwrap().operator.is_some());
+    let forgotten = RestoreRequest { new_ca: true, ..world.request(&file, None) };
+    assert!(run(&forgotten).unwrap().operator.is_some());
 }
 
-#[tokio::test]
-async fn encrypted_backup_is_unreadable_without_passphrase() {
+#[test]
+fn encrypted_backup_is_unreadable_without_passphrase() {
     let world = Fixture::new();
     let file = world.save(Some(SECRET));
     let has_caller = |bytes: &[u8]| bytes.windows(CALLER.len()).any(|at| at == CALLER.as_bytes());
@@ -329,19 +350,17 @@ async fn encrypted_backup_is_unreadable_without_passphrase() {
     assert!(!has_caller(&bytes));
     fs::write(&file, &bytes).unwrap();
     for passphrase in [None, Some("another passphrase")] {
-        let refused =
-            restore(world.request(&file, passphrase), &mut seeded_rng()).await.unwrap_err();
-        let is_match =
-            |given: bool| matches!(refused, BackupError::Encrypted { given: is } if is == given);
-        assert!(is_match(passphrase.is_some()), "{refused}");
+        let refused = run(&world.request(&file, passphrase)).unwrap_err();
+        let code = if passphrase.is_some() { "E-PASSPHRASE-WRONG" } else { "E-PASSPHRASE-MISSING" };
+        assert_eq!(refused.explain().code, code, "{refused}");
     }
     assert!(!world.path("restored").exists(), "nothing is created");
-    let restored = restore(world.request(&file, Some(SECRET)), &mut seeded_rng()).await.unwrap();
+    let restored = run(&world.request(&file, Some(SECRET))).unwrap();
     assert_eq!(restored.state_hash, centre().0.state_hash());
 }
 
-#[tokio::test]
-async fn truncated_or_modified_backup_restores_nothing() {
+#[test]
+fn truncated_or_modified_backup_restores_nothing() {
     let world = Fixture::new();
     let file = world.save(None);
     let whole = fs::read(&file).unwrap();
@@ -349,25 +368,25 @@ async fn truncated_or_modified_backup_restores_nothing() {
         let bad = world.path("bad");
         let length = whole.len() * part / 50;
         fs::write(&bad, &whole[..length]).unwrap();
-        let refused = restore(world.request(&bad, None), &mut seeded_rng()).await.unwrap_err();
-        assert!(matches!(refused, BackupError::Corrupt { .. }), "{length}: {refused}");
+        let refused = run(&world.request(&bad, None)).unwrap_err();
+        assert_eq!(refused.explain().code, "E-BACKUP-DAMAGED", "{length}: {refused}");
         let mut changed = whole.clone();
         changed[length] ^= 4;
         fs::write(&bad, &changed).unwrap();
-        let refused = restore(world.request(&bad, None), &mut seeded_rng()).await.unwrap_err();
-        assert!(matches!(refused, BackupError::Corrupt { .. }), "{length}: {refused}");
+        let refused = run(&world.request(&bad, None)).unwrap_err();
+        assert_eq!(refused.explain().code, "E-BACKUP-DAMAGED", "{length}: {refused}");
         assert!(!world.path("restored").exists());
     }
 }
 
-#[tokio::test]
-async fn non_empty_directory_is_rejected_unless_left_by_restore() {
+#[test]
+fn non_empty_directory_is_rejected_unless_left_by_restore() {
     let world = Fixture::new();
     let file = world.save(None);
     let data = world.path("restored");
     fs::create_dir_all(&data).unwrap();
     fs::write(data.join("marker"), "somebody's").unwrap();
-    let refused = restore(world.request(&file, None), &mut seeded_rng()).await.unwrap_err();
+    let refused = run(&world.request(&file, None)).unwrap_err();
     assert!(matches!(refused, BackupError::NotEmpty { .. }), "{refused}");
     assert_eq!(fs::read(data.join("marker")).unwrap(), b"somebody's");
     // An interrupted restore.
@@ -376,43 +395,44 @@ async fn non_empty_directory_is_rejected_unless_left_by_restore() {
     fs::create_dir_all(data.join("log")).unwrap();
     fs::write(data.join("log/r-half"), "half").unwrap();
     fs::write(data.join("node.toml"), "half").unwrap();
-    restore(world.request(&file, None), &mut seeded_rng()).await.unwrap();
+    run(&world.request(&file, None)).unwrap();
     assert_eq!(inspect_dir(&data, NOW_MS).unwrap().report.findings, []);
 }
 
-#[tokio::test]
-async fn restore_interrupted_at_last_step_is_completed() {
+#[test]
+fn restore_interrupted_at_last_step_is_completed() {
     let world = Fixture::new();
     let file = world.save(None);
     let data = world.path("restored");
-    let first = restore(world.request(&file, None), &mut seeded_rng()).await.unwrap();
+    let first = run(&world.request(&file, None)).unwrap();
     fs::write(data.join("restoring"), "").unwrap();
     let marker = fs::read(data.join("marker")).unwrap();
     let another = world.save_as(None, LogId::new(at().leader_id, 41), |_| true);
-    let refused = restore(world.request(&another, None), &mut seeded_rng()).await.unwrap_err();
+    let refused = run(&world.request(&another, None)).unwrap_err();
     assert!(matches!(refused, BackupError::NotEmpty { .. }), "{refused}");
     let file = world.save(None);
-    let again = restore(world.request(&file, None), &mut seeded_rng()).await.unwrap();
+    let again = run(&world.request(&file, None)).unwrap();
     assert_eq!(again, first);
+    assert!(again.is_new_ca);
     assert!(!data.join("restoring").exists());
     assert_eq!(fs::read(data.join("marker")).unwrap(), marker);
 }
 
-#[tokio::test]
-async fn backup_at_maximum_log_id_or_with_gap_is_rejected() {
+#[test]
+fn backup_at_maximum_log_id_or_with_gap_is_rejected() {
     let world = Fixture::new();
     let last_index = LogId::new(at().leader_id, u64::MAX);
     let last_term = LogId::new(LeaderId { term: u64::MAX, node_id: 2 }, 40);
     for (log_id, omitted) in [(last_index, None), (last_term, None), (at(), Some(21))] {
         let file = world.save_as(None, log_id, |from| Some(from) != omitted);
-        let refused = restore(world.request(&file, None), &mut seeded_rng()).await.unwrap_err();
+        let refused = run(&world.request(&file, None)).unwrap_err();
         assert!(matches!(refused, BackupError::Corrupt { .. }), "{refused}");
-        assert!(!world.path("restored/marker").exists());
+        assert!(!world.path("restored").exists());
     }
 }
 
-#[tokio::test]
-async fn customer_erased_after_backup_stays_erased() {
+#[test]
+fn customer_erased_after_backup_stays_erased() {
     let world = Fixture::new();
     let file = world.save(None);
     // A recording that a connector has yet to delete must stay on the list.
@@ -424,11 +444,11 @@ async fn customer_erased_after_backup_stays_erased() {
         customers: [(caller, Some(50))].into(),
         recordings: [recording.to_owned()].into(),
     };
-    let request = Request {
-        lists: vec![SavedList { erased, safeguards: None }],
+    let request = RestoreRequest {
+        lists: vec![world.write_list("erased", &SavedList { erased, safeguards: None })],
         ..world.request(&file, None)
     };
-    restore(request, &mut seeded_rng()).await.unwrap();
+    run(&request).unwrap();
     let data = world.path("restored");
     let survey = inspect_dir(&data, NOW_MS).unwrap();
     let centre = survey.replay.as_ref().unwrap().centre();
@@ -445,8 +465,8 @@ async fn customer_erased_after_backup_stays_erased() {
     assert!(!records.is_empty() && !records.iter().any(is_contact), "{records:?}");
 }
 
-#[tokio::test]
-async fn customer_who_returned_after_erasure_is_restored() {
+#[test]
+fn customer_who_returned_after_erasure_is_restored() {
     let world = Fixture::new();
     let file = world.save(None);
     let erased = ErasedList {
@@ -455,11 +475,11 @@ async fn customer_who_returned_after_erasure_is_restored() {
         customers: [(hashed(ERASURE_KEY, CALLER), Some(1))].into(),
         ..ErasedList::default()
     };
-    let request = Request {
-        lists: vec![SavedList { erased, safeguards: None }],
+    let request = RestoreRequest {
+        lists: vec![world.write_list("erased", &SavedList { erased, safeguards: None })],
         ..world.request(&file, None)
     };
-    restore(request, &mut seeded_rng()).await.unwrap();
+    run(&request).unwrap();
     let data = world.path("restored");
     let survey = inspect_dir(&data, NOW_MS).unwrap();
     assert!(survey.replay.as_ref().unwrap().centre().contact(&callback_id()).is_some());

@@ -4,7 +4,7 @@ use std::path::PathBuf;
 use std::sync::LazyLock;
 
 use acd::ids::{PrincipalId, SiteId};
-use acd::text::Label;
+use acd::text::{Label, is_loopback};
 use clap::{Args, Parser, Subcommand, ValueEnum, value_parser};
 use i18n::{Language, parse_language};
 use jiff::Timestamp;
@@ -49,7 +49,10 @@ pub enum Command {
     Check(CheckArguments),
     /// Recover a cluster from this node alone after permanent loss of quorum
     Recover(RecoverArguments),
-    /// Restore a cluster from a backup onto one new node
+    /// Restore a cluster from a backup onto one new node. Works offline
+    ///
+    /// `quorumcall node restore` and `quorumcall snapshot restore` are the same command. Other
+    /// sites then join with tokens.
     Restore(RestoreArguments),
 }
 
@@ -63,30 +66,49 @@ pub fn version() -> &'static str {
 }
 
 /// Backup to restore and settings of the new node.
-#[derive(Args)]
+#[derive(Args, Debug)]
 pub struct RestoreArguments {
-    /// Backup file written by `quorumcall snapshot save`
+    /// Backup file, `-` for standard input, or a location, whose newest backup is restored: an
+    /// `s3://` URL, a directory of backups, or a node's or site's directory
     #[arg(value_name = "FILE")]
     pub file: PathBuf,
-    /// Site of the new node: up to 63 characters from a-z, 0-9, `.`, `_` and `-`
-    #[arg(long, value_name = "SITE", value_parser = site)]
-    pub site: SiteId,
-    /// Address to listen on
-    #[arg(long, value_name = "HOST:PORT", value_parser = parse_listen)]
-    pub listen: String,
     /// Data directory, empty or not yet created. Rerunning the command starts over
     #[arg(long, value_name = "DIR")]
     pub data: PathBuf,
-    /// Address advertised to other nodes and clients. Default: the listen address, unless it is a
-    /// wildcard
+    /// Site of the new node. Default: the site of the node that took the backup
+    #[arg(long, value_name = "SITE", value_parser = site)]
+    pub site: Option<SiteId>,
+    /// Address to listen on. Default: the advertised port, on all interfaces
+    #[arg(long, value_name = "HOST:PORT", value_parser = parse_listen)]
+    pub listen: Option<String>,
+    /// Address advertised to other nodes and clients. Default: the listen address, or, if that is a
+    /// wildcard or omitted, the site's address in the backup
     #[arg(long, value_name = "HOST:PORT", value_parser = parse_advertised)]
     pub address: Option<String>,
-    /// Timing profile for the latency between sites: round trips of up to 5, 20 or 80 ms. The
-    /// backup does not include it, so use the value from the old node.toml
+    /// Timing profile for the latency between sites: round trips of up to 5, 20 or 80 ms. Default:
+    /// the profile in the backup, or else wan
     #[arg(long, value_name = "city|metro|wan", value_parser = parse_profile)]
-    pub profile: Profile,
-    /// File whose first line is the passphrase of the CA key or of an encrypted backup; `-` reads
-    /// standard input
+    pub profile: Option<Profile>,
+    /// Keys and lists
+    #[command(flatten)]
+    pub inputs: RestoreInputs,
+    /// Owner of the first identity issued by a new CA. Default: the first admin in alphabetical
+    /// order
+    #[arg(long, value_name = "NAME", value_parser = parse_person)]
+    pub admin: Option<PrincipalId>,
+    // Set by `snapshot check`, which must write no keys.
+    #[arg(long, hide = true)]
+    pub check_only: bool,
+    /// Reason to record in the audit log: 1 to 200 bytes
+    #[arg(long, value_name = "TEXT", value_parser = parse_label)]
+    pub reason: Option<Label>,
+}
+
+/// The keys and lists of a restore.
+#[derive(Args, Clone, Debug)]
+pub struct RestoreInputs {
+    /// File whose first line is the recovery key or the backup's passphrase; `-` reads standard
+    /// input. Default: the file named by QUORUMCALL_PASSPHRASE_FILE, or a prompt
     #[arg(long, value_name = "FILE")]
     pub passphrase_file: Option<PathBuf>,
     /// The cluster's CA certificate and key, if stored outside the backup: ca.pem or an
@@ -96,24 +118,13 @@ pub struct RestoreArguments {
     /// Create a new CA even if the backup contains one. All identities must then be reissued
     #[arg(long, conflicts_with = "authority")]
     pub new_authority: bool,
-    /// Owner of the first identity issued by a new CA. Default: the first admin in alphabetical
-    /// order
-    #[arg(long, value_name = "NAME", value_parser = parse_person)]
-    pub admin: Option<PrincipalId>,
-    /// Latest list of erased customers from `quorumcall customer erased`, as the backup may predate
-    /// some erasures. Use /dev/null if there are none. Prompted for if omitted in an interactive
-    /// session
+    /// List of erasures, objections and revocations: a file from `quorumcall customer erased`, or a
+    /// location of backups. /dev/null accepts their loss. Default: the newest list that is found
     #[arg(long, value_name = "FILE")]
     pub erased: Option<PathBuf>,
-    // The lists of the cluster's other epochs, which `snapshot restore` finds in S3.
-    #[arg(long, hide = true)]
-    pub also_erased: Vec<PathBuf>,
-    // Set by `snapshot check`, which must write no keys.
-    #[arg(long, hide = true)]
-    pub check_only: bool,
-    /// Reason to record in the audit log: 1 to 200 bytes
-    #[arg(long, value_name = "TEXT", value_parser = parse_label)]
-    pub reason: Option<Label>,
+    /// File with the list's passphrase, if that is neither the backup's nor the recovery key
+    #[arg(long, value_name = "FILE")]
+    pub erased_passphrase_file: Option<PathBuf>,
 }
 
 /// Arguments of `check`.
@@ -334,6 +345,16 @@ pub fn parse_advertised(text: &str) -> Result<String, String> {
     accept_address(text, proto::address::is_dialable(text) || is_local && is_address(text, false))
 }
 
+/// Returns the address on which a node must listen to be reached at `advertised`: the same port on
+/// all interfaces, or a loopback address itself.
+pub fn listen_address_for(advertised: &str) -> String {
+    match advertised.rsplit_once(':').filter(|_| !is_loopback(advertised)) {
+        Some((host, port)) if host.starts_with('[') => format!("[::]:{port}"),
+        Some((_, port)) => format!("0.0.0.0:{port}"),
+        None => advertised.to_owned(),
+    }
+}
+
 /// Parses a listen address whose port is not 0.
 pub fn parse_fixed_listen(text: &str) -> Result<String, String> {
     accept_address(text, is_address(text, false))
@@ -360,7 +381,7 @@ pub struct RunArguments {
 }
 
 /// Runtime options shared by the commands that start a node.
-#[derive(Args)]
+#[derive(Args, Clone)]
 pub struct RunOptions {
     /// Also stop when standard input closes, so that the node does not outlive its parent process
     #[arg(long)]

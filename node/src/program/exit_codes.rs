@@ -8,8 +8,10 @@ pub const REJECTED: u8 = 1;
 pub const USAGE_ERROR: u8 = 2;
 /// Exit code: a resource that the command needs, such as a file, is unavailable.
 pub const UNAVAILABLE: u8 = 3;
+/// The conventional exit code after Ctrl-C.
+const INTERRUPTED: u8 = 130;
 
-pub(super) const EXIT_CODES: [(u8, &[&str]); 4] = [
+pub(super) const EXIT_CODES: [(u8, &[&str]); 5] = [
     (
         REJECTED,
         &[
@@ -30,6 +32,7 @@ pub(super) const EXIT_CODES: [(u8, &[&str]); 4] = [
             "E-NO-MARKER",
             "E-NO-MEMBERS",
             "E-NODE-ENDED",
+            "E-NOT-FOUND",
             "E-OLDER-FORMAT",
             "E-PASSPHRASE-WRONG",
             "E-RAFT-START",
@@ -49,12 +52,15 @@ pub(super) const EXIT_CODES: [(u8, &[&str]); 4] = [
         &[
             "E-ADDRESS-UNSPECIFIED",
             "E-BACKUP-ADMIN",
+            "E-BACKUP-NO-CA",
             "E-CONFIG-FILE",
             "E-CONFIG-SYNTAX",
             "E-CONFIG-VALUE",
             "E-ERASED-LIST",
+            "E-ERASED-MISSING",
             "E-FOLDER-OWNER",
             "E-FOUNDED-BEFORE",
+            "E-INVALID-ARGUMENT",
             "E-JOIN-FOLDER",
             "E-LOG-FILTER",
             "E-PASSPHRASE",
@@ -80,11 +86,13 @@ pub(super) const EXIT_CODES: [(u8, &[&str]); 4] = [
             "E-LOG-IN-USE",
             "E-METRICS-IN-USE",
             "E-METRICS-LISTEN",
+            "E-OBJECT-STORAGE",
             "E-RECOVER-FOLDER",
             "E-SYSTEM",
         ],
     ),
     (panics::EXIT_CODE as u8, &["E-FAULT"]),
+    (INTERRUPTED, &["E-INTERRUPTED"]),
 ];
 
 /// Returns the daemon's exit code for an error code, or `None` if it depends on the command or no

@@ -23,11 +23,12 @@ use std::process::ExitCode;
 use clap::Parser;
 
 use self::arguments::Command;
-use self::subcommands::{bootstrap, check, init, issue, join, recover, restore, run, start};
+use self::subcommands::{bootstrap, check, init, issue, join, recover, run, start};
 use crate::dir;
 
 pub use arguments::{
-    Arguments, LogFormat, RunOptions, parse_advertised, parse_fixed_listen, parse_person, version,
+    Arguments, LogFormat, RestoreArguments, RestoreInputs, RunOptions, listen_address_for,
+    parse_advertised, parse_fixed_listen, parse_person, version,
 };
 pub use exit_codes::exit_code;
 pub use failure::Failure;
@@ -35,6 +36,7 @@ pub use json_output::{json_error, json_usage_error};
 pub use name::{STANDALONE_NAME, is_standalone};
 pub use output::say;
 pub use subcommands::join::read_token_text;
+pub use subcommands::restore::{fallback_profile, print_restored, restore};
 pub use subcommands::run::{end_foreground, run_in_foreground};
 
 /// Runs the daemon's command line. The first argument is the binary name.
@@ -55,7 +57,7 @@ pub fn main(arguments: impl IntoIterator<Item = OsString>) -> ExitCode {
         Command::Bootstrap(arguments) => bootstrap::bootstrap_cluster(&arguments),
         Command::Check(arguments) => check::check(&arguments),
         Command::Recover(arguments) => recover::recover(&arguments),
-        Command::Restore(arguments) => restore::restore(&arguments),
+        Command::Restore(arguments) => restore(&arguments),
         Command::Issue(arguments) => issue::issue(&arguments),
         Command::Run(arguments) => {
             disable_huge_pages(arguments.run.log_format);

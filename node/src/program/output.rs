@@ -13,6 +13,12 @@ pub fn say(line: &str) {
     let _ = writeln!(out, "{line}").and_then(|()| out.flush());
 }
 
+/// Prints a line of progress to standard error, ignoring write errors.
+pub fn note(line: &str) {
+    let line = if json_output::is_selected() { json_progress(line) } else { line.to_owned() };
+    let _ = writeln!(io::stderr(), "{line}");
+}
+
 /// Prints an indented line that adds detail to the previous line of output.
 pub fn detail(line: &str) {
     say(&format!("  {line}"));

@@ -18,7 +18,7 @@ use storage::StorageError;
 
 use super::arguments::{IssueArguments, LogFormat, RunOptions};
 use super::exit_codes::EXIT_CODES;
-use super::subcommands::{erased_list, init, issue, owner};
+use super::subcommands::{init, issue, owner};
 use super::{Failure, logging};
 use crate::assemble::StartError;
 use crate::backup::{BackupError, Passphrase};
@@ -271,29 +271,38 @@ fn recovery_errors() -> Vec<Explanation> {
 }
 
 fn backup_errors() -> Vec<Explanation> {
-    let dir = tempfile::tempdir().unwrap();
-    let list = dir.path().join("erased customers.txt");
-    let refused = |text: String| {
-        fs::write(&list, text).unwrap();
-        erased_list::read(&list).unwrap_err()
+    let refused = |text: String| BackupError::BadErasureList {
+        path: "/srv/erased.txt".into(),
+        what: text.parse::<backup::SavedList>().unwrap_err(),
     };
+    let damaged =
+        |bad: BadBackup| BackupError::Corrupt { path: "a.qc".into(), what: bad.to_string() };
+    // The archive translates its own texts.
+    let archive = |kind| backup::Error::new(kind, "1", "2", "3").into();
     let number = "0".repeat(32);
     let errors = [
         refused("key 7".into()),
         refused(format!("key {number}\nkey {number}")),
         refused("anna".into()),
         refused(format!("customer {number}")),
-        erased_list::read(&dir.path().join("none")).unwrap_err(),
+        BackupError::File { path: "/srv/erased.txt".into(), error: Errno::NOENT.into() },
+        BackupError::ListMissing { destination: None },
+        BackupError::ListMissing { destination: Some("s3://backups".into()) },
+        BackupError::ListUnreadable { why: tr!("restore-list-locked", name = "erased.txt") },
+        BackupError::NoCa { backup: "a.qc".into() },
+        BackupError::Interrupted,
+        archive(backup::ErrorKind::InvalidArgument),
+        archive(backup::ErrorKind::NotFound),
+        archive(backup::ErrorKind::S3),
         Passphrase::new("short").unwrap_err(),
-        BadBackup::Other.into(),
-        BadBackup::Version(9).into(),
-        BadBackup::Damaged { at: 7, what: "items are missing" }.into(),
-        BadBackup::Short { bytes: 7 }.into(),
+        damaged(BadBackup::Other),
+        damaged(BadBackup::Version(9)),
+        damaged(BadBackup::Damaged { at: 7, what: "items are missing" }),
+        damaged(BadBackup::Short { bytes: 7 }),
         BackupError::NotEmpty { path: "/srv/a node".into() },
         BackupError::Sealed { given: false },
         BackupError::Sealed { given: true },
-        BackupError::Encrypted { given: false },
-        BackupError::Encrypted { given: true },
+        BackupError::Encrypted,
         BackupError::Admin { what: "no principal has the admin role in this cluster".into() },
     ];
     errors.iter().map(Explain::explain).collect()

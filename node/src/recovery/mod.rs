@@ -37,7 +37,7 @@ pub use error::RecoveryError;
 pub use inspect::{DirInspection, inspect_dir};
 pub(crate) use new_epoch::{InitialLog, NewEpoch, write_snapshot};
 pub use plan::{RecoveryPlan, Survivor};
-pub(crate) use recover::REPLACED_DIR_PREFIX;
+pub use recover::REPLACED_DIR_PREFIX;
 pub use recover::{Recovered, finish, recover};
 pub use report::{
     DirReport, EntryRange, Finding, LogPosition, LogReport, MemberReport, RecordReport, VoteReport,

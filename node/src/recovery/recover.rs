@@ -15,7 +15,7 @@ use crate::raft::stored::member_to_stored;
 use crate::replica::Replay;
 
 /// The start of the name of the directory that receives the files replaced by a recovery.
-pub(crate) const REPLACED_DIR_PREFIX: &str = "before-recovery-";
+pub const REPLACED_DIR_PREFIX: &str = "before-recovery-";
 
 /// The result of a recovery.
 #[derive(Clone, Debug, PartialEq, Eq)]

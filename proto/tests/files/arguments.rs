@@ -8,7 +8,7 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::thread;
 
-use quorumcall_proto::files::{Output, is_stdin, is_stdout, open_seekable, would_overwrite};
+use quorumcall_proto::files::{Output, is_stdin, is_stdout, open, temporary_copy, would_overwrite};
 
 fn write(path: &Path, text: &str) {
     Output::create(path).unwrap().commit_with(text.as_bytes()).unwrap();
@@ -108,7 +108,7 @@ fn fifo_is_written_in_place_and_can_be_read_twice() {
     assert!(!would_overwrite(&fifo));
     let mut copy = thread::scope(|scope| {
         scope.spawn(|| write(&fifo, "streamed"));
-        open_seekable(&fifo).unwrap()
+        temporary_copy(open(&fifo).unwrap()).unwrap()
     });
     for _ in 0..2 {
         let mut text = String::new();

@@ -1,6 +1,8 @@
+use std::io::{self, Cursor};
 use std::path::PathBuf;
 
-use quorumcall_proto::erased::{ErasedList, hashed, named};
+use quorumcall_proto::encrypted::{new_file_key, open};
+use quorumcall_proto::erased::{ErasedList, format_encrypted, hashed, named, parse_encrypted};
 
 #[test]
 fn list_round_trips_and_survives_editing() {
@@ -72,5 +74,21 @@ fn safeguards_survive_editors_but_not_damage() {
     for at in text.find("#: ").unwrap()..text.len() - 1 {
         assert!(parse(&text[..at]).is_err(), "truncated at {at}");
         assert!(parse(&[&text[..at], &text[at + 1..]].concat()).is_err(), "without byte {at}");
+    }
+}
+
+#[test]
+fn encrypted_list_round_trips_and_never_passes_for_clear_text() {
+    const PASSPHRASE: &[u8] = b"correct horse battery";
+    let list = ErasedList { key: Some(7), ..ErasedList::default() }.to_string();
+    let text = format_encrypted(&list, new_file_key(PASSPHRASE, 1).unwrap()).unwrap();
+    assert!(text.parse::<ErasedList>().is_err() && parse_encrypted(&list).unwrap().is_none());
+    let decrypt = |text: &str| {
+        let file = Cursor::new(parse_encrypted(text).ok()??);
+        io::read_to_string(open(file, Some(PASSPHRASE)).ok()?).ok()
+    };
+    assert_eq!(decrypt(&format!("\u{feff}{}", text.replace('\n', " \r\n"))), Some(list));
+    for length in 0..text.trim_end().len() {
+        assert_eq!(decrypt(&text[..length]), None, "{length}");
     }
 }

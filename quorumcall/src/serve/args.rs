@@ -8,20 +8,23 @@ use acd::features::sign_in::gateway_principal;
 use acd::ids::{PrincipalId, SiteId};
 use clap::Args;
 use i18n::format_rejection;
-use node::program::{RunOptions, parse_advertised, parse_fixed_listen, parse_person};
+use node::program::{
+    RestoreInputs, RunOptions, parse_advertised, parse_fixed_listen, parse_person,
+};
 
 /// The value of `--domain` that forgets the domain.
 pub const NO_DOMAIN: &str = "none";
 
 /// Arguments of `quorumcall serve`.
-#[derive(Args)]
+#[derive(Args, Clone)]
 // Routine log lines would hide the link.
 #[command(mut_arg("log", |log| log.default_value("warn")))]
+#[command(mut_group("RestoreInputs", |inputs| inputs.requires("restore")))]
 pub struct ServeArgs {
     /// Directory of the site's data and settings. Default: ~/.local/share/quorumcall
     #[arg(long, value_name = "DIR")]
     pub data: Option<PathBuf>,
-    /// Name of the site, which cannot be changed later. Default: main
+    /// Name of the site, which cannot be changed later. Default: main, or the backup's first site
     #[arg(long, value_name = "SITE", value_parser = parse_site)]
     pub site: Option<SiteId>,
     /// User name of the first administrator. Default: admin
@@ -33,6 +36,13 @@ pub struct ServeArgs {
     /// Join as a witness, which votes but serves no users
     #[arg(long, requires = "join", conflicts_with_all = ["domain", "asterisk"])]
     pub witness: bool,
+    /// Rebuild the site from a backup: an `s3://` URL, a directory of backups, a site's directory or
+    /// a file. Other options override the backup's. Ignored once the site comes from this source
+    #[arg(long, value_name = "SOURCE", conflicts_with = "join")]
+    pub restore: Option<PathBuf>,
+    /// Keys and lists of a restore
+    #[command(flatten)]
+    pub inputs: RestoreInputs,
     /// Serve HTTPS at this domain, or at SITE.DOMAIN on a site that joined. Obtains the certificate
     /// through ACME, and accepts the CA's terms of service. `none` returns to loopback
     #[arg(long, value_name = "DOMAIN", value_parser = parse_domain)]

@@ -9,47 +9,70 @@ use std::{env, fs, mem};
 
 use cli::Failure;
 use i18n::{localise_or_quote, tr};
+use node::backup::KEPT_ENTRIES;
 use node::bootstrap::{CONFIG_FILE, OPERATOR_FILE};
 use node::config::NodeConfig;
+use node::dir::SITE_NODE;
 use proto::files::Output;
 
 use super::join::JoinRequest;
+use super::restore::RestoreRecord;
 use super::settings::{SetupStage, SiteRole, SiteSettings};
 use super::{ServeArgs, failure};
 
 const SETTINGS_FILE: &str = "serve.toml";
-const NODE_DIR: &str = "node";
+/// The file that a running node keeps locked.
+pub const NODE_LOCK_FILE: &str = "node.lock";
 const FILE_BYTES_MAX: u64 = 1 << 20;
 
-/// A site's directory, locked against other `serve` processes.
+/// The directory that `--data` names, locked against other `serve` processes.
+pub struct LockedDirectory {
+    pub path: PathBuf,
+    lock: File,
+}
+
+impl LockedDirectory {
+    /// Creates the directory if necessary.
+    pub fn open(args: &ServeArgs) -> Result<Self, Failure> {
+        let path = args.data.clone().or_else(default_path);
+        let path = path.ok_or_else(|| failure(tr!("serve-no-home"), tr!("serve-data-remedy")))?;
+        let path = std::path::absolute(&path).map_err(|error| file_failure(&path, error))?;
+        Ok(Self { lock: lock(&path)?, path })
+    }
+}
+
+/// A site's locked directory and its settings.
 pub struct SiteDirectory {
     path: PathBuf,
     pub settings: SiteSettings,
+    /// The restore from which the site comes, until the site has been served.
+    pub restore: Option<RestoreRecord>,
     /// The settings before this start, until the node has started with the new ones.
     previous: Option<SiteSettings>,
     _lock: File,
 }
 
 impl SiteDirectory {
-    /// Creates or opens the directory, and stores the options in `args`.
-    pub fn open(args: &ServeArgs, join: Option<&JoinRequest>) -> Result<Self, Failure> {
-        let path = args.data.clone().or_else(default_path);
-        let path = path.ok_or_else(|| failure(tr!("serve-no-home"), tr!("serve-data-remedy")))?;
-        let path = std::path::absolute(&path).map_err(|error| file_failure(&path, error))?;
-        let _lock = lock(&path)?;
+    /// Reads the settings, and stores the options in `args`.
+    pub fn open(
+        LockedDirectory { path, lock: _lock }: LockedDirectory,
+        args: &ServeArgs,
+        join: Option<&JoinRequest>,
+        restore: Option<RestoreRecord>,
+    ) -> Result<Self, Failure> {
         let stored = read_settings(&path)?;
         let previous =
             stored.clone().map_or_else(|| initial_settings(&path, join.is_some()), Ok)?;
         let mut settings = previous.clone();
         match join {
-            Some(join) => join.update_settings(&mut settings, args, &path.join(NODE_DIR))?,
+            Some(join) => join.update_settings(&mut settings, args, &path.join(SITE_NODE))?,
             None if settings.stage == SetupStage::New && settings.role != SiteRole::First => {
                 return Err(failure(tr!("serve-join-incomplete"), tr!("serve-join-remedy")));
             }
             None => {}
         }
         let settings = settings.with_args(args);
-        let dir = Self { path, settings, previous: Some(previous.clone()), _lock };
+        let dir = Self { path, settings, restore, previous: Some(previous.clone()), _lock };
         dir.check_node(&previous)?;
         node::dir::restrict_permissions(&dir.path)
             .map_err(|error| file_failure(&dir.path, error))?;
@@ -105,7 +128,7 @@ impl SiteDirectory {
     }
 
     pub fn node_dir(&self) -> PathBuf {
-        self.path.join(NODE_DIR)
+        self.path.join(SITE_NODE)
     }
 
     pub fn admin_identity(&self) -> PathBuf {
@@ -122,8 +145,7 @@ impl SiteDirectory {
     }
 
     fn save_settings(&self) -> Result<(), Failure> {
-        let file = self.path.join(SETTINGS_FILE);
-        write(&file, &toml::to_string(&self.settings).map_err(|error| file_failure(&file, error))?)
+        save_settings(&self.path, &self.settings)
     }
 
     /// Rejects a site whose node has disappeared, and options that an existing node cannot adopt.
@@ -145,9 +167,9 @@ impl SiteDirectory {
     }
 }
 
-/// Returns whether a node's directory holds anything but the islands of a removed node.
+/// Returns whether a node's directory holds anything but what a removed node leaves to its successor.
 pub fn has_files(dir: &Path) -> bool {
-    node::dir::is_empty(dir, &[node::dir::ISLANDS]).is_ok_and(|is_empty| !is_empty)
+    node::dir::is_empty(dir, &KEPT_ENTRIES).is_ok_and(|is_empty| !is_empty)
 }
 
 fn default_path() -> Option<PathBuf> {
@@ -174,9 +196,10 @@ fn lock(path: &Path) -> Result<File, Failure> {
 }
 
 /// Returns the settings for a directory without `serve.toml`, which must be empty or hold a
-/// restored node. A joining site may also hold a removed node's islands, which its node merges.
-fn initial_settings(path: &Path, is_joining: bool) -> Result<SiteSettings, Failure> {
-    let file = path.join(NODE_DIR).join(CONFIG_FILE);
+/// restored node. A site that joins or is restored may also hold a removed node's islands, backups
+/// and recordings.
+pub fn initial_settings(path: &Path, is_successor: bool) -> Result<SiteSettings, Failure> {
+    let file = path.join(SITE_NODE).join(CONFIG_FILE);
     if file.exists() {
         let NodeConfig { site, listen, address, .. } =
             NodeConfig::load(&file).map_err(|error| file_failure(&file, error))?;
@@ -186,9 +209,11 @@ fn initial_settings(path: &Path, is_joining: bool) -> Result<SiteSettings, Failu
     let entries = fs::read_dir(path).and_then(Iterator::collect::<io::Result<Vec<_>>>);
     let is_unrelated = |entry: &fs::DirEntry| {
         let name = entry.file_name();
-        let has_only_islands = is_joining && name == NODE_DIR && !has_files(&entry.path());
+        let is_inherited = name == NODE_LOCK_FILE || name == SITE_NODE && !has_files(&entry.path());
         // An interrupted write of the settings leaves a temporary file.
-        !has_only_islands && name != "lost+found" && !name.to_string_lossy().contains(SETTINGS_FILE)
+        !(is_successor && is_inherited)
+            && name != "lost+found"
+            && !name.to_string_lossy().contains(SETTINGS_FILE)
     };
     if entries.map_err(|error| file_failure(path, error))?.iter().any(is_unrelated) {
         let why = tr!("serve-directory-not-empty", dir = path.display());
@@ -197,20 +222,25 @@ fn initial_settings(path: &Path, is_joining: bool) -> Result<SiteSettings, Failu
     Ok(SiteSettings::default())
 }
 
-fn read_settings(path: &Path) -> Result<Option<SiteSettings>, Failure> {
+pub fn save_settings(path: &Path, settings: &SiteSettings) -> Result<(), Failure> {
+    let file = path.join(SETTINGS_FILE);
+    write(&file, &toml::to_string(settings).map_err(|error| file_failure(&file, error))?)
+}
+
+pub fn read_settings(path: &Path) -> Result<Option<SiteSettings>, Failure> {
     let file = path.join(SETTINGS_FILE);
     let parsed = read(&file)?.map(|text| toml::from_str(&text)).transpose();
     parsed.map_err(|error| file_failure(&file, error.message()))
 }
 
-fn read(file: &Path) -> Result<Option<String>, Failure> {
+pub fn read(file: &Path) -> Result<Option<String>, Failure> {
     match proto::text_file::read(file, FILE_BYTES_MAX) {
         Err(error) if error.kind() == ErrorKind::NotFound => Ok(None),
         text => text.map(Some).map_err(|error| file_failure(file, error)),
     }
 }
 
-fn write(file: &Path, text: &str) -> Result<(), Failure> {
+pub fn write(file: &Path, text: &str) -> Result<(), Failure> {
     let written =
         Output::create_secret(file).and_then(|output| output.commit_with(text.as_bytes()));
     written.map_err(|error| file_failure(file, error))
@@ -232,7 +262,7 @@ mod tests {
     #[test]
     fn only_a_joining_site_keeps_the_islands_of_a_removed_node() {
         let dir = tempfile::tempdir().unwrap();
-        let node_dir = dir.path().join(NODE_DIR);
+        let node_dir = dir.path().join(SITE_NODE);
         fs::create_dir_all(node_dir.join(node::dir::ISLANDS)).unwrap();
         let is_usable = |is_joining| initial_settings(dir.path(), is_joining).is_ok();
         assert_eq!([true, false].map(is_usable), [true, false]);

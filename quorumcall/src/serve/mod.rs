@@ -1,4 +1,4 @@
-//! `quorumcall serve`: creates or resumes a complete site.
+//! `quorumcall serve`: creates, restores or resumes a complete site.
 //!
 //! This process runs the gateway, and `quorumcall node start` as its child. The first start also
 //! configures the centre through the node's API, so every step is authorised and audited. Later
@@ -8,7 +8,9 @@ mod args;
 mod asterisk;
 mod directory;
 mod join;
+mod launch_options;
 mod node_process;
+mod restore;
 mod rtp_filter;
 mod settings;
 mod setup;
@@ -19,7 +21,7 @@ use std::path::Path;
 use std::time::Duration;
 
 use cli::{ErrorCode, Failure, Options};
-use client::Identity;
+use client::{Client, Identity};
 use gateway::ServicesConfig;
 use i18n::{localise_received, tr};
 use node::program::{end_foreground, run_in_foreground, say};
@@ -27,7 +29,7 @@ use tokio::net::TcpStream;
 use tokio::time::sleep;
 
 pub use self::args::ServeArgs;
-use self::directory::SiteDirectory;
+use self::directory::{LockedDirectory, SiteDirectory};
 use self::join::JoinRequest;
 use self::node_process::NodeProcess;
 use self::settings::{SetupStage, SiteRole};
@@ -40,9 +42,14 @@ const NODE_WAIT: Duration = Duration::from_secs(10);
 
 /// Runs the site until a shutdown signal, or until the node or the gateway fails.
 pub fn run(args: &ServeArgs, options: &Options) -> Result<(), Failure> {
-    let ended = run_in_foreground(&args.run, |stop| async move {
+    let ended = run_in_foreground(&args.run, |mut stop| async move {
         let join = JoinRequest::from_args(args)?;
-        let mut dir = SiteDirectory::open(args, join.as_ref())?;
+        let locked = LockedDirectory::open(args)?;
+        let restore = tokio::select! {
+            restore = restore::prepare(&locked.path, args) => restore?,
+            () = &mut stop => return Ok(()),
+        };
+        let mut dir = SiteDirectory::open(locked, args, join.as_ref(), restore)?;
         let Err(failure) = run_site(&mut dir, args, join, options, stop).await else {
             return Ok(());
         };
@@ -96,18 +103,25 @@ async fn start_node(
     args: &ServeArgs,
     join: Option<JoinRequest>,
 ) -> Result<(NodeProcess, Option<ServicesConfig>), Failure> {
-    let lock = node_process::wait_for_previous(dir).await?;
+    let lock = node_process::wait_for_previous(dir.path()).await?;
     if let Some(media_address) = args.asterisk {
         asterisk::connect(dir, media_address).await?;
     }
     let has_gateway = dir.settings.role != SiteRole::Witness;
-    let config =
-        has_gateway.then(|| load_config(&dir.gateway_config(), tr!("serve-failed"))).transpose()?;
+    let config = has_gateway.then(|| load_gateway_config(dir)).transpose()?;
     check_ports(dir, args, config.as_ref())?;
+    restore::check_advertised_address(dir, args)?;
     if let Some(join) = join.filter(|_| dir.settings.stage == SetupStage::New) {
         join.run(dir).await?;
     }
     Ok((NodeProcess::start(dir, &args.run, lock)?, config))
+}
+
+fn load_gateway_config(dir: &SiteDirectory) -> Result<ServicesConfig, Failure> {
+    load_config(&dir.gateway_config(), tr!("serve-failed")).map_err(|failure| match dir.restore {
+        Some(_) => Failure { remedy: tr!("serve-restore-config-remedy").into(), ..failure },
+        None => failure,
+    })
 }
 
 /// Checks all ports before a token is used up. The gateway itself would retry a busy port indefinitely.
@@ -158,6 +172,7 @@ fn bind(address: &str, flag: &str) -> Result<TcpListener, Failure> {
         let why = localise_received(&error.to_string()).into_owned();
         let remedy = match error.kind() {
             std::io::ErrorKind::PermissionDenied => tr!("serve-listen-privileged").to_owned(),
+            std::io::ErrorKind::AddrNotAvailable => tr!("serve-listen-elsewhere", flag),
             _ => tr!("serve-listen-remedy", flag),
         };
         failure(tr!("serve-listen-failed", address, why), remedy)
@@ -182,9 +197,13 @@ async fn run_gateway(
         () = &mut stop => return Ok(()),
     };
     dir.confirm_addresses();
+    let store_options = launch_options::store(dir, &identity);
     let announce = async {
-        wait_until_ready(dir, &config, &identity).await;
-        print_addresses(dir, &config).await;
+        let print = async {
+            let client = wait_until_ready(dir, &config, &identity).await;
+            print_addresses(dir, &config, &client).await;
+        };
+        tokio::join!(store_options, print);
         pending().await
     };
     let ended = tokio::select! {
@@ -194,7 +213,11 @@ async fn run_gateway(
     ended.map_err(|error| gateway_failure(error, &config))
 }
 
-async fn wait_until_ready(dir: &SiteDirectory, config: &ServicesConfig, identity: &Identity) {
+async fn wait_until_ready(
+    dir: &SiteDirectory,
+    config: &ServicesConfig,
+    identity: &Identity,
+) -> Client {
     let client = loop {
         match setup::wait_for_node(dir, identity, NODE_WAIT).await {
             Ok(client) => break client,
@@ -212,16 +235,18 @@ async fn wait_until_ready(dir: &SiteDirectory, config: &ServicesConfig, identity
             sleep(POLL_INTERVAL).await;
         }
     }
+    client
 }
 
-async fn print_addresses(dir: &mut SiteDirectory, config: &ServicesConfig) {
+async fn print_addresses(dir: &mut SiteDirectory, config: &ServicesConfig, client: &Client) {
     let web_app = config.http.as_ref().and_then(|http| Some(http.pages.as_ref()?.url_of("")));
     let sample_page = config.channels.chat.as_ref().and_then(|chat| chat.sample_page_url());
     let mut lines = vec![tr!("serve-data", dir = dir.path().display())];
     lines.extend(web_app.iter().map(|address| tr!("serve-web-app", address)));
     lines.extend(sample_page.map(|address| tr!("serve-chat", address)));
-    if dir.admin_identity().exists() {
-        lines.push(tr!("serve-console", command = console_command(&dir.admin_identity())));
+    let console = dir.admin_identity().exists().then(|| console_command(&dir.admin_identity()));
+    if let Some(command) = &console {
+        lines.push(tr!("serve-console", command));
     } else if dir.settings.role == SiteRole::Joined {
         lines.push(tr!("serve-console-elsewhere", file = dir.admin_identity().display()));
     }
@@ -234,6 +259,14 @@ async fn print_addresses(dir: &mut SiteDirectory, config: &ServicesConfig) {
             Ok(None) => {}
             Err(Failure { what, why, .. }) => lines.push(tr!("serve-invitation-failed", what, why)),
         }
+    }
+    let command = console.as_deref().unwrap_or("quorumcall");
+    if setup::is_key_unconfirmed(client).await {
+        lines.push(tr!("serve-key-unconfirmed", command));
+    }
+    match restore::next_steps(dir, command).await {
+        Ok(steps) => lines.extend(steps),
+        Err(Failure { why, .. }) => lines.push(tr!("serve-restore-steps-failed", why)),
     }
     lines.push(tr!("serve-ready", site = dir.settings.site));
     lines.iter().for_each(|line| say(line));

@@ -3,6 +3,7 @@
 use std::fs::{File, TryLockError};
 use std::io::{self, IsTerminal};
 use std::os::unix::process::CommandExt;
+use std::path::Path;
 use std::process::{Child, ExitStatus, Stdio};
 use std::time::Duration;
 
@@ -15,7 +16,7 @@ use rustix::process::{self, Pid};
 use tokio::signal::unix::{Signal, SignalKind, signal};
 use tokio::time::{Instant, sleep};
 
-use super::directory::{SiteDirectory, file_failure, in_use_failure};
+use super::directory::{NODE_LOCK_FILE, SiteDirectory, file_failure, in_use_failure};
 use super::settings::SetupStage;
 use super::{POLL_INTERVAL, failure};
 
@@ -24,15 +25,15 @@ const SHUTDOWN_WAIT: Duration = Duration::from_secs(60);
 const BOOTSTRAP_PERMISSION: Duration = Duration::from_secs(3_600);
 
 /// Waits until the node of an earlier start has exited. Returns a lock for the next node to inherit.
-pub async fn wait_for_previous(dir: &SiteDirectory) -> Result<File, Failure> {
-    let path = dir.path().join("node.lock");
+pub async fn wait_for_previous(dir: &Path) -> Result<File, Failure> {
+    let path = dir.join(NODE_LOCK_FILE);
     let lock = File::create(&path).map_err(|error| file_failure(&path, error))?;
     let deadline = Instant::now() + SHUTDOWN_WAIT;
     loop {
         match lock.try_lock() {
             Ok(()) => return Ok(lock),
             Err(TryLockError::Error(error)) => return Err(file_failure(&path, error)),
-            Err(_) if Instant::now() > deadline => return Err(in_use_failure(dir.path())),
+            Err(_) if Instant::now() > deadline => return Err(in_use_failure(dir)),
             Err(_) => sleep(POLL_INTERVAL).await,
         }
     }

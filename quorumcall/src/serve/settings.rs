@@ -3,6 +3,7 @@
 use std::net::{Ipv4Addr, SocketAddr};
 
 use acd::text::is_loopback;
+use node::program::listen_address_for;
 use serde::{Deserialize, Serialize};
 
 use super::ServeArgs;
@@ -50,7 +51,7 @@ pub struct SiteSettings {
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct HttpsSettings {
-    domain: String,
+    pub domain: String,
     acme_directory: Option<String>,
     acme_listen: Option<SocketAddr>,
 }
@@ -81,9 +82,7 @@ impl SiteSettings {
             .address
             .as_ref()
             .filter(|address| is_loopback(&self.listen) && !is_loopback(address));
-        let wildcard = public.and_then(|address| address.rsplit_once(':')).map(|(host, port)| {
-            format!("{}:{port}", if host.starts_with('[') { "[::]" } else { "0.0.0.0" })
-        });
+        let wildcard = public.map(|address| listen_address_for(address));
         // The advertised address belongs to the listen address that it was given with.
         let is_moved = args.listen.as_ref().is_some_and(|listen| *listen != self.listen);
         let https = args.domain.clone().map_or(self.https.clone(), |domain| {

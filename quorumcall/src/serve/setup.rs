@@ -34,8 +34,8 @@ const TIMEOUT: Duration = Duration::from_secs(60);
 /// The gateway renews its certificate itself.
 const CERTIFICATE_DAYS: u32 = 365;
 
-/// Configures a new centre. Returns the gateway's identity, which is issued if it is missing or has
-/// expired.
+/// Configures a new centre. Returns the gateway's identity, which is issued if it is missing, has
+/// expired, or may be unknown to a restored cluster.
 pub async fn prepare(
     dir: &mut SiteDirectory,
     config: &ServicesConfig,
@@ -58,7 +58,10 @@ pub async fn prepare(
         say(&tr!("serve-created", zone));
     }
     let load = || load_identity(&config.identity, config.source);
-    if !config.identity.exists() || matches!(load(), Err(GatewayError::CertificateExpired { .. })) {
+    if dir.restore.is_some()
+        || !config.identity.exists()
+        || matches!(load(), Err(GatewayError::CertificateExpired { .. }))
+    {
         issue_gateway_identity(dir, &config.identity).await?;
     }
     load().map_err(|error| gateway_failure(error, config))
@@ -101,7 +104,7 @@ async fn read_addresses(client: &Client) -> Result<Vec<(String, String)>, Client
     Ok(cli::connection::addresses(&status.cluster.unwrap_or_default()))
 }
 
-async fn connect_as_admin(dir: &SiteDirectory) -> Result<(Identity, Client), Failure> {
+pub async fn connect_as_admin(dir: &SiteDirectory) -> Result<(Identity, Client), Failure> {
     let file = dir.admin_identity();
     let admin = Identity::load(&file).map_err(|error| unusable_identity(&file, &error))?;
     let client = wait_for_node(dir, &admin, TIMEOUT).await?;
@@ -187,6 +190,12 @@ pub async fn tolerance_advice(client: &Client) -> Option<String> {
     let sites: Vec<_> = voting.flat_map(|node| SiteId::new(&node.site)).collect();
     let why = acd::members::survival(&sites).why;
     (sites.len() > 1 && !why.is_empty()).then(|| i18n::localise_received(&why).into_owned())
+}
+
+/// Returns whether the cluster takes backups whose recovery key no administrator has confirmed.
+pub async fn is_key_unconfirmed(client: &Client) -> bool {
+    let status = client.ask(api::GetBackupStatusRequest::default()).await;
+    status.is_ok_and(|it| it.is_enabled && it.key.is_none_or(|key| key.confirmed_ms.is_none()))
 }
 
 /// Invites the first administrator, unless they have set a password or bound an SSO identity.

@@ -4,10 +4,13 @@ use std::ffi::OsString;
 use std::path::PathBuf;
 use std::process::Command;
 
+use serde_json::{Value, json};
 use tempfile::TempDir;
 use test_support::quorumcall_binary;
 
+use crate::http::{HttpResponse, send};
 use crate::orchestrated::Process;
+use crate::web_user::PASSWORD;
 use crate::world::{expect_success, json, reserve_address, with_long_timeout};
 
 pub struct ServedSite {
@@ -66,4 +69,48 @@ impl ServedSite {
 pub fn printed_link(process: &Process) -> Option<String> {
     let line = json(process.log().lines().find(|line| line.contains("#welcome="))?);
     line["fields"]["message"].as_str().map(str::to_owned)
+}
+
+/// The administrator's session in a site's web app.
+pub struct SiteAdmin {
+    web: String,
+    cookie: String,
+}
+
+impl SiteAdmin {
+    /// Sets [`PASSWORD`] with the link that `process` printed.
+    pub fn accept_invitation(web: &str, process: &Process) -> Self {
+        let link = printed_link(process).expect("a link");
+        let invitation = link.split_once("#welcome=").expect("an invitation").1;
+        Self::open(web, "/seat/welcome", json!({ "invitation": invitation, "password": PASSWORD }))
+    }
+
+    pub fn sign_in(web: &str) -> Self {
+        Self::open(web, "/seat/sign-in", json!({ "name": "admin", "password": PASSWORD }))
+    }
+
+    fn open(web: &str, path: &str, credentials: Value) -> Self {
+        let admin = Self { web: web.to_owned(), cookie: String::new() };
+        let response = admin.request(&format!("POST {path}"), &credentials.to_string());
+        assert_eq!(response.status, 200, "{path}");
+        let mut cookies = response.headers["set-cookie"].split(['\n', ';']).map(str::trim);
+        let cookie = cookies.find(|cookie| cookie.starts_with("qc_session=")).expect("a session");
+        Self { cookie: cookie.to_owned(), ..admin }
+    }
+
+    pub fn request(&self, request: &str, body: &str) -> HttpResponse {
+        let Self { web, cookie } = self;
+        let headers = format!(
+            "Origin: http://{web}\r\nContent-Type: application/json\r\nCookie: {cookie}\r\n"
+        );
+        send(web, request, &headers, body)
+    }
+
+    #[track_caller]
+    pub fn post(&self, path: &str, body: Value) -> Value {
+        let response = self.request(&format!("POST {path}"), &body.to_string());
+        let (status, body) = (response.status, response.json());
+        assert_eq!(status, 200, "{path}: {body}");
+        body
+    }
 }

@@ -56,15 +56,18 @@ impl Question for api::ExportSafeguardsRequest {
             let query = api::ExportSafeguardsRequest {
                 linearizable,
                 asset: Some(asset),
-                erasure_times_from: None,
+                ..Default::default()
             };
             let content = export(client, owner, query).await?.safeguards.unwrap_or_default().assets;
             response.safeguards.get_or_insert_default().assets.extend(content);
         }
         while let Some(from) = response.next_erasure_time.take() {
             let erasure_times_from = Some(from);
-            let query =
-                api::ExportSafeguardsRequest { linearizable, asset: None, erasure_times_from };
+            let query = api::ExportSafeguardsRequest {
+                linearizable,
+                erasure_times_from,
+                ..Default::default()
+            };
             let page = export(client, owner, query).await?;
             let times = page.safeguards.unwrap_or_default().erasure_times;
             response.safeguards.get_or_insert_default().erasure_times.extend(times);

@@ -154,7 +154,6 @@ response-missing-cluster = does not include the cluster status
 response-missing-drill-results = does not include the drill's results
 response-queue-without-name = contains a queue without a name
 response-unknown-configuration = contains a configuration that this client does not recognise
-restore-erased-list-prompt = List of erased customers (file path, `none` if there are none, or Enter to continue without a list):
 revision-numbered = revision { $revision }
 signal-handler-failed = cannot install signal handlers: { $error }
 site-choice-any = no site preference

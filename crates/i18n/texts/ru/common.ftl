@@ -155,7 +155,6 @@ response-missing-cluster = не содержит состояния класте
 response-missing-drill-results = не содержит измерений
 response-queue-without-name = содержит очередь без названия
 response-unknown-configuration = содержит конфигурацию, которую этот клиент не распознаёт
-restore-erased-list-prompt = Список стёртых клиентов (файл; none, если никого не стирали; Enter, если списка нет):
 revision-numbered = ревизия { $revision }
 signal-handler-failed = не удалось установить обработчики сигналов: { $error }
 site-choice-any = любая площадка

@@ -155,7 +155,6 @@ response-missing-cluster = не містить стану кластера
 response-missing-drill-results = не містить вимірів
 response-queue-without-name = містить чергу без назви
 response-unknown-configuration = містить конфігурацію, яку цей клієнт не розпізнає
-restore-erased-list-prompt = Список стертих клієнтів (файл; none, якщо нікого не стирали; Enter, якщо списку немає):
 revision-numbered = ревізія { $revision }
 signal-handler-failed = не вдалося встановити обробники сигналів: { $error }
 site-choice-any = будь-який майданчик

@@ -2,13 +2,13 @@
 
 use super::*;
 
-#[tokio::test]
-async fn accepted_gap_is_restored_and_reported() {
+#[test]
+fn accepted_gap_is_restored_and_reported() {
     for (omitted, incomplete_until_ms, gap) in [(21, Some(NOW_MS), "21-30"), (0, None, "0-20")] {
         let world = Fixture::new();
         let inputs = world.inputs(None, at(), |from| from != omitted);
         let file = world.write(BackupInputs { incomplete_until_ms, ..inputs }).unwrap();
-        let restored = restore(world.request(&file, None), &mut seeded_rng()).await.unwrap();
+        let restored = run(&world.request(&file, None)).unwrap();
         assert_eq!(restored.missing_records.to_string(), gap);
     }
 }

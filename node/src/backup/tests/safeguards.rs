@@ -41,38 +41,38 @@ fn list_with(archived: impl IntoIterator<Item = u64>) -> SavedList {
     SavedList { erased: ErasedList::default(), safeguards: Some(safeguards) }
 }
 
-async fn restore_with(lists: Vec<SavedList>, check: impl FnOnce(&Centre, Reapplied, &Path)) {
+fn restore_with(lists: Vec<SavedList>, check: impl FnOnce(&Centre, Reapplied, &Path)) {
     let world = Fixture::new();
-    let request = Request { lists, ..world.request(&world.save(None), None) };
-    let restored = restore(request, &mut seeded_rng()).await.unwrap();
+    let lists = lists.iter().enumerate().map(|(at, list)| world.write_list(&at.to_string(), list));
+    let request =
+        RestoreRequest { lists: lists.collect(), ..world.request(&world.save(None), None) };
+    let restored = run(&request).unwrap();
     let data = world.path("restored");
     let survey = inspect_dir(&data, NOW_MS).unwrap();
     check(survey.replay.as_ref().unwrap().centre(), restored.reapplied, &data);
 }
 
-#[tokio::test]
-async fn later_objection_withdraws_the_backups_callback() {
+#[test]
+fn later_objection_withdraws_the_backups_callback() {
     restore_with(vec![list_with([hash_number(KEY, CALLER)])], |centre, reapplied, _| {
         assert!(centre.contact(&callback_id()).is_none());
         assert_eq!(centre.screen_number(CALLER, None).unwrap_err().code(), "do-not-call");
         assert!(centre.do_not_call().unwrap().imports.iter().map(|it| it.id.as_str()).eq(["crm"]));
         assert_eq!(Vec::from_iter(reapplied.missing_imports), ["registry"]);
-    })
-    .await;
+    });
 }
 
-#[tokio::test]
-async fn objections_beyond_the_states_limit_are_archived() {
+#[test]
+fn objections_beyond_the_states_limit_are_archived() {
     restore_with(vec![list_with(0..=RECENT_MAX as u64)], |centre, reapplied, _| {
         assert_eq!((reapplied.objections, reapplied.is_complete), (RECENT_MAX + 2, true));
         assert_eq!(centre.do_not_call().unwrap().archives.len(), 2);
         assert_eq!((centre.recent_do_not_call().len(), centre.held_callbacks().count()), (1, 1));
-    })
-    .await;
+    });
 }
 
-#[tokio::test]
-async fn erasures_apply_under_each_epochs_key() {
+#[test]
+fn erasures_apply_under_each_epochs_key() {
     for (own, other) in [(CALLER, "nobody"), ("nobody", CALLER)] {
         let lists = [(ERASURE_KEY, own), (8, other)].map(|(key, customer)| {
             let customers = [(hashed(key, customer), None)].into();
@@ -85,16 +85,14 @@ async fn erasures_apply_under_each_epochs_key() {
                 RecordStore::open(Arc::new(RealDisk::new(data)), Box::new(MemoryIndex::default()));
             let records = store.unwrap().records(0..=40).unwrap();
             assert!(!records.iter().any(|logged| matches!(logged.record, Record::Contact(_))));
-        })
-        .await;
+        });
     }
 }
 
-#[tokio::test]
-async fn check_writes_no_keys() {
+#[test]
+fn check_writes_no_keys() {
     let world = Fixture::new();
-    let request = Request { is_check: true, ..world.request(&world.save(None), None) };
-    restore(request, &mut seeded_rng()).await.unwrap();
+    check(&world.request(&world.save(Some(SECRET)), Some(SECRET)), &mut ()).unwrap();
     for entry in fs::read_dir(world.path("restored")).unwrap() {
         let path = entry.unwrap().path();
         let has_key = path.is_file() && fs::read_to_string(&path).unwrap().contains("PRIVATE KEY");
@@ -102,15 +100,34 @@ async fn check_writes_no_keys() {
     }
 }
 
-#[tokio::test]
-async fn new_ca_issues_no_identity_to_a_demoted_admin() {
+#[test]
+fn new_ca_issues_no_identity_to_a_demoted_admin() {
     let (world, mut list) = (Fixture::new(), list_with([1]));
     let safeguards = list.safeguards.as_mut().unwrap();
     (safeguards.credentials_at_ms, safeguards.grants) = (NOW_MS, Some(stored::Grants::default()));
-    let request = Request { lists: vec![list], ..world.request(&world.save(None), None) };
-    let restored = restore(request, &mut seeded_rng()).await.unwrap();
+    let lists = vec![world.write_list("erased", &list)];
+    let request = RestoreRequest { lists, ..world.request(&world.save(None), None) };
+    let restored = run(&request).unwrap();
     assert_eq!(restored.operator.unwrap().as_str(), "restore-admin");
     assert!(
         restored.reapplied.reduced.principals.iter().map(|it| it.as_str()).eq(["edge", "olena"])
     );
+}
+
+#[test]
+fn requested_identity_goes_to_a_remaining_admin() {
+    for (is_demoted, expected) in [(false, "olena"), (true, "restore-admin")] {
+        let (world, mut list) = (Fixture::new(), list_with([1]));
+        let safeguards = list.safeguards.as_mut().unwrap();
+        (safeguards.credentials_at_ms, safeguards.grants) =
+            (NOW_MS, is_demoted.then(stored::Grants::default));
+        let lists = vec![world.write_list("erased", &list)];
+        let ca = CertificateAuthority::from_pem(Path::new("ca"), world.ca.to_pem().as_bytes()).ok();
+        let request = RestoreRequest { lists, ca, ..world.request(&world.save(None), None) };
+        let preferred_admin = PrincipalId::new("edge").ok();
+        let place = |facts: &BackupFacts| place(facts).map(|it| NewNode { preferred_admin, ..it });
+        assert!(!restore(&request, &mut (), place).unwrap().is_new_ca);
+        let identity = Identity::load(&world.path("restored/operator.identity")).unwrap();
+        assert_eq!((identity.principal().as_str(), identity.cluster()), (expected, CLUSTER));
+    }
 }

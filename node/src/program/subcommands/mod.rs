@@ -2,7 +2,6 @@
 
 pub(super) mod bootstrap;
 pub(super) mod check;
-pub(super) mod erased_list;
 mod hangup;
 pub(super) mod init;
 pub(super) mod issue;
@@ -11,5 +10,6 @@ pub(super) mod owner;
 mod progress;
 pub(super) mod recover;
 pub(super) mod restore;
+mod restore_prompts;
 pub(super) mod run;
 pub(super) mod start;

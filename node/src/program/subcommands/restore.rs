@@ -1,107 +1,97 @@
-//! `quorumcall node restore`.
+//! `quorumcall node restore`, which is also `quorumcall snapshot restore`.
 
-use std::io::{self, ErrorKind};
 use std::path::Path;
 use std::process::ExitCode;
 
-use i18n::tr;
-use proto::files;
-use rand::RngExt;
+use i18n::{OnSignal, tr};
 
 use super::check::format_time;
-use super::erased_list;
 use super::init::address;
 use super::owner::check_owner;
-use super::run::build_runtime;
-use crate::backup::{BackupError, Passphrase, Reapplied, Request, restore as restore_backup};
-use crate::bootstrap::{CertificateValidities, OPERATOR_FILE};
-use crate::environment::{SystemClock, WallClock};
-use crate::identity::{CertificateAuthority, Validity};
-use crate::program::arguments::RestoreArguments;
+use crate::backup::{
+    AppliedList, BackupFacts, NewNode, Reapplied, RestoreRequest, Restored, check,
+    restore as restore_backup,
+};
+use crate::bootstrap::OPERATOR_FILE;
+use crate::config::{NodeConfig, Profile, is_unspecified};
+use crate::dir;
+use crate::explain::Explanation;
+use crate::program::arguments::{RestoreArguments, listen_address_for};
 use crate::program::failure::Failure;
-use crate::program::output::{detail, say};
+use crate::program::output::{detail, note, say};
 
 /// Creates a new node's data directory from a backup.
 pub fn restore(arguments: &RestoreArguments) -> ExitCode {
+    dir::restrict_umask();
     match try_restore(arguments) {
         Ok(()) => ExitCode::SUCCESS,
         Err(failure) => failure.report(),
     }
 }
 
-fn read_passphrase(path: &Path) -> Result<Passphrase, BackupError> {
-    match files::open(path).and_then(proto::passphrase::read_line) {
-        Ok(line) => Passphrase::new(&line),
-        Err(error) if error.kind() == ErrorKind::InvalidData => {
-            let what = tr!("passphrase-file-encoding").into();
-            Err(BackupError::Passphrase { what })
-        }
-        Err(error) => Err(BackupError::File { path: path.to_owned(), error }),
+fn try_restore(arguments: &RestoreArguments) -> Result<(), Failure> {
+    let RestoreArguments { file, data, inputs, admin, reason, .. } = arguments;
+    check_owner(data)?;
+    let (request, mut prompts) = inputs.prepare(file, data, OnSignal::Terminate)?;
+    let request = RestoreRequest { admin: admin.clone(), reason: reason.clone(), ..request };
+    if arguments.check_only {
+        return Ok(check(&request, &mut prompts)?);
     }
+    let restored = restore_backup(&request, &mut prompts, |facts| place(arguments, facts))?;
+    print_restored(&restored, data);
+    let site_dir = served_site_dir(data);
+    detail(&tr!("recover-start-hint", data = data.display()));
+    if let Some(dir) = &site_dir {
+        detail(&tr!("restore-serve-hint", dir = dir.display()));
+    }
+    if restored.is_holding {
+        detail(tr!("restore-work-held"));
+    }
+    detail(tr!("restore-apply-configuration"));
+    detail(tr!("restore-add-sites"));
+    if site_dir.is_some() {
+        detail(tr!("restore-add-sites-serve"));
+    }
+    detail(tr!("restore-old-nodes-rejected"));
+    detail(tr!("restore-old-nodes-rejoin"));
+    Ok(())
 }
 
-fn try_restore(arguments: &RestoreArguments) -> Result<(), Failure> {
-    let RestoreArguments {
-        file,
-        site,
-        listen,
-        data,
-        address: advertised,
-        profile,
-        passphrase_file,
-        authority,
-        new_authority,
-        admin,
-        erased,
-        also_erased,
-        check_only,
-        reason,
-    } = arguments;
-    check_owner(data)?;
-    let inputs = [passphrase_file, authority, erased].into_iter().flatten().chain([file]);
-    let from_stdin = inputs.filter(|path| files::is_stdin(path)).count();
-    if from_stdin > 1 {
-        let error = io::Error::other(tr!("stdin-used-twice-cause"));
-        return Err(BackupError::File { path: "-".into(), error }.into());
-    }
-    let erased = match erased {
-        // Prompt only if standard input is unused, or the passphrase could be read as the answer.
-        None if from_stdin == 0 => erased_list::prompt_for_path()?,
-        given => given.clone(),
+/// Completes the new node's settings from the backup.
+fn place(arguments: &RestoreArguments, facts: &BackupFacts) -> Result<NewNode, Failure> {
+    let unknown = || {
+        let (what, why) = ("cannot restore the backup", tr!("restore-address-unknown"));
+        Explanation::new("E-ADDRESS-UNSPECIFIED", what, why, tr!("restore-address-remedy"))
     };
-    if erased.is_none() {
-        eprintln!("{}", tr!("restore-no-erased-list-warning"));
+    let site = arguments.site.as_ref().or(facts.default_site().map(|site| &site.id));
+    let site = site.ok_or_else(unknown)?;
+    let known = facts.site(site).and_then(|site| site.address.as_ref());
+    let known = known.filter(|_| arguments.listen.as_deref().is_none_or(is_unspecified));
+    let advertised = arguments.address.as_ref().or(known);
+    let listen = arguments.listen.clone().or(advertised.map(|it| listen_address_for(it)));
+    let listen = listen.ok_or_else(unknown)?;
+    let address = address(&listen, advertised)?;
+    if arguments.listen.is_none() || advertised != arguments.address.as_ref() {
+        note(&tr!("restore-addresses", site, listen, address));
     }
-    let mut rng = rand::rng();
-    let now_ms = SystemClock.now_ms();
-    let lists = erased.iter().chain(also_erased).map(|path| erased_list::read(path));
-    let request = Request {
-        file: file.clone(),
-        data_dir: data.clone(),
-        site: site.clone(),
-        listen: listen.clone(),
-        address: address(listen, advertised.as_ref())?,
-        profile: *profile,
-        passphrase: passphrase_file.as_deref().map(read_passphrase).transpose()?,
-        ca: authority.as_deref().map(CertificateAuthority::load).transpose()?,
-        new_ca: *new_authority,
-        admin: admin.clone(),
-        validity: CertificateValidities {
-            nodes: Validity::for_node(now_ms),
-            long_lived: Validity::long_lived(now_ms),
-        },
-        // Set the top bit, because a cluster's first epoch is a small number.
-        random_ids: (rng.random(), rng.random::<u64>() | 1 << 63, rng.random()),
-        reason: reason.clone(),
-        lists: lists.collect::<Result<_, _>>()?,
-        now_ms,
-        is_check: *check_only,
-    };
-    let restored = build_runtime(None)?.block_on(restore_backup(request, &mut rng))?;
-    let (name, id, node) = (&restored.name, restored.cluster, restored.node.0);
-    let site_dir = served_site_dir(data);
-    let (data, taken) = (data.display(), format_time(restored.taken_ms));
-    say(&tr!("restore-succeeded", name, id, node, site));
+    let profile = arguments.profile.or(facts.profile(site)).unwrap_or_else(fallback_profile);
+    let config = NodeConfig::new(facts.node, site.clone(), &address, "".into(), profile);
+    Ok(NewNode { config: NodeConfig { listen, ..config }, preferred_admin: None })
+}
+
+/// Returns the profile for a backup that records none, and says so. It works at every latency,
+/// whereas a faster profile can prevent elections between distant sites.
+pub fn fallback_profile() -> Profile {
+    note(tr!("restore-profile-unknown"));
+    Profile::Wan
+}
+
+/// Prints what a restore into `data` has recovered, and what it has not.
+pub fn print_restored(restored: &Restored, data: &Path) {
+    let Restored { name, cluster: id, site, .. } = restored;
+    let taken = format_time(restored.taken_ms);
+    say(&tr!("restore-succeeded", name, id, node = restored.node.0, site));
+    detail(&tr!("restore-backup-time", taken));
     let (entry, hash) = (restored.last_index, format!("{:032x}", restored.state_hash));
     detail(&tr!("restore-state-summary", entry, hash));
     detail(&tr!("restore-record-files", count = restored.segments));
@@ -115,35 +105,34 @@ fn try_restore(arguments: &RestoreArguments) -> Result<(), Failure> {
     if !restored.sites.contains(site) {
         detail(&tr!("restore-unknown-site-warning", site, sites = join(&restored.sites)));
     }
-    detail(&tr!("recover-start-hint", data));
-    if let Some(dir) = &site_dir {
-        detail(&tr!("restore-serve-hint", dir = dir.display()));
-    }
-    if erased.is_none() {
-        detail(&tr!("restore-erased-customers-warning", taken));
-        detail(tr!("restore-erase-again"));
-    }
-    match restored.operator {
+    match restored.operator.as_ref().filter(|_| restored.is_new_ca) {
         None => detail(tr!("restore-identities-valid")),
         Some(admin) => {
             detail(tr!("restore-new-ca-warning"));
-            let file = format!("{data}/{OPERATOR_FILE}");
-            detail(&tr!("restore-admin-identity", file, admin));
+            detail(&tr!(
+                "restore-admin-identity",
+                file = data.join(OPERATOR_FILE).display(),
+                admin
+            ));
         }
     }
-    print_reapplied(&restored.reapplied, &taken);
-    detail(match restored.is_holding {
-        true => tr!("restore-work-held"),
-        false => tr!("restore-work-not-held-warning"),
-    });
-    detail(tr!("restore-apply-configuration"));
-    detail(tr!("restore-add-sites"));
-    if site_dir.is_some() {
-        detail(tr!("restore-add-sites-serve"));
+    for AppliedList { name, written_ms } in &restored.lists {
+        detail(&match *written_ms {
+            Some(ms) => tr!("restore-list-applied", name, time = format_time(ms)),
+            None => tr!("restore-list-applied-undated", name),
+        });
     }
-    detail(tr!("restore-old-nodes-rejected"));
-    detail(tr!("restore-old-nodes-rejoin"));
-    Ok(())
+    if restored.lists.is_empty() {
+        detail(&tr!("restore-erased-customers-warning", taken));
+        detail(tr!("restore-erase-again"));
+    }
+    if let Some(name) = &restored.unused_list {
+        detail(&tr!("restore-list-unused", name));
+    }
+    print_reapplied(&restored.reapplied, &taken);
+    if !restored.is_holding {
+        detail(tr!("restore-work-not-held-warning"));
+    }
 }
 
 fn print_reapplied(reapplied: &Reapplied, taken: &str) {
@@ -180,7 +169,7 @@ fn join(items: impl IntoIterator<Item = impl ToString>) -> String {
 
 /// Returns the directory with which `quorumcall serve` would run the node in `data`, if any.
 fn served_site_dir(data: &Path) -> Option<&Path> {
-    let parent = data.parent().filter(|_| data.ends_with("node"))?;
+    let parent = data.parent().filter(|_| data.ends_with(dir::SITE_NODE))?;
     Some(if parent.as_os_str().is_empty() { Path::new(".") } else { parent })
 }
 

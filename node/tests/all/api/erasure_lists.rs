@@ -47,8 +47,11 @@ async fn admins_page_through_all_erasures_and_connectors_read_only_recordings() 
 
     let mut restores = RestoresClient::with_origin(channel(ADMIN), origin());
     let mut export = async |erasure_times_from| {
-        let request =
-            api::ExportSafeguardsRequest { linearizable: true, asset: None, erasure_times_from };
+        let request = api::ExportSafeguardsRequest {
+            linearizable: true,
+            erasure_times_from,
+            ..Default::default()
+        };
         restores.export_safeguards(request).await.map(tonic::Response::into_inner)
     };
     let first = export(None).await.unwrap();

@@ -1,5 +1,6 @@
 //! Backups in S3-compatible storage.
 
+mod disaster;
 mod incremental;
 mod partitions;
 pub(super) mod storage;

@@ -11,11 +11,12 @@ use proto::api::v1 as api;
 use proto::stored::v1::Channel;
 use serde::Serialize;
 
-use super::erased::export_erasure_list;
+use super::erased::export_list;
 use crate::change::consent::{Confirmation, Consent};
 use crate::change::flow::{ChangeFlow, Proposal, SentCommand};
 use crate::change::outcome::Outcome;
 use crate::change::plan::{Plan, PlanReport, format_outline};
+use crate::commands::snapshot::automatic::read_status_if_supported;
 use crate::connection::ClusterConnection;
 use crate::failure::{CommandOutput, ErrorCode, Failure};
 use crate::options::values::parse_customer;
@@ -35,6 +36,9 @@ pub struct CustomerEraseArgs {
     /// outside the cluster.
     #[arg(long, value_name = "FILE", env = "QUORUMCALL_ERASED")]
     pub erased: Option<PathBuf>,
+    /// Write that list unencrypted. By default, it is encrypted with the recovery key.
+    #[arg(long, requires = "erased")]
+    pub clear_text: bool,
     /// Confirmation and audit reason.
     #[command(flatten)]
     pub consent: Consent,
@@ -55,6 +59,8 @@ struct ErasePlan {
     live: Vec<String>,
     /// Whether the responding nodes may be missing records.
     incomplete: bool,
+    /// The time by which the automatic backups with the records will have expired, if there are any.
+    backups_expire_ms: Option<u64>,
     consequences: Vec<String>,
     /// The file to which the erasure list was written, if any.
     #[serde(skip)]
@@ -87,13 +93,22 @@ impl Plan for ErasePlan {
 
     fn format_outcome(&self, outcome: &Outcome) -> String {
         let text = format!("{}: {}", sanitise(&self.name()), outcome.describe());
-        let list = match &self.listed_in {
-            _ if !outcome.is_done() => return format!("{text}\n"),
-            Some(file) => tr!("customer-erase-list-written", file = file.display()),
-            None => tr!("customer-erase-list-reminder").to_owned(),
-        };
-        format!("{text}\n{list}\n")
+        let mut lines = vec![text];
+        if outcome.is_done() {
+            lines.extend(self.backups_expire_ms.map(describe_backup_expiry));
+            lines.extend(match &self.listed_in {
+                Some(file) => Some(tr!("customer-erase-list-written", file = file.display())),
+                // Nodes keep the list beside their backups.
+                None if self.backups_expire_ms.is_some() => None,
+                None => Some(tr!("customer-erase-list-reminder").to_owned()),
+            });
+        }
+        lines.join("\n") + "\n"
     }
+}
+
+fn describe_backup_expiry(expire_ms: u64) -> String {
+    tr!("customer-erase-backups-expire", time = time(expire_ms))
 }
 
 /// Erases a customer.
@@ -103,7 +118,7 @@ pub(super) fn run(
     terminal: &mut dyn Terminal,
     out: &mut dyn Write,
 ) -> Result<CommandOutput, Failure> {
-    let CustomerEraseArgs { customer, erased, consent } = args;
+    let CustomerEraseArgs { customer, erased, clear_text, consent } = args;
     let conversation = ClusterConnection::open(options)?;
     let read = ReadArgs { linearizable: true };
     let wanted = api::ListRecordsRequest { live: true, ..api::ListRecordsRequest::default() };
@@ -168,13 +183,17 @@ pub(super) fn run(
     );
     consequences
         .extend(list_ids(&others).map(|contacts| tr!("customer-erase-active-contacts", contacts)));
-    consequences.push(tr!("customer-erase-backups-remain").to_owned());
+    let backups_expire_ms =
+        read_status_if_supported(&conversation, Default::default())?.expire_by_ms;
+    let without_expiry = || tr!("customer-erase-backups-remain").to_owned();
+    consequences.push(backups_expire_ms.map_or_else(without_expiry, describe_backup_expiry));
     let plan = ErasePlan {
         customer: customer.clone(),
         contacts: records.contacts.len(),
         recordings: recorded.count() + without_record.len(),
         live,
         incomplete: records.incomplete,
+        backups_expire_ms,
         consequences,
         freshness: records.freshness,
         listed_in: None,
@@ -203,9 +222,8 @@ pub(super) fn run(
         report.outcome = sent.outcome();
         let failure = sent.failure(&report.plan);
         let Some(part) = part.filter(|_| failure.is_none()) else { return Ok(failure) };
-        let saved = write_erasure_list(&conversation, part).map_err(|failure| Failure {
-            remedy: tr!("customer-erase-list-failed-remedy").into(),
-            ..failure
+        let saved = write_erasure_list(&conversation, part, !clear_text).map_err(|failure| {
+            Failure { remedy: tr!("customer-erase-list-failed-remedy").into(), ..failure }
         });
         report.plan.listed_in = erased.clone().filter(|_| saved.is_ok());
         Ok(saved.err())
@@ -256,8 +274,12 @@ fn list_ids(contacts: &[&api::ContactStatus]) -> Option<String> {
 }
 
 /// Writes the list of all erased customers.
-fn write_erasure_list(connection: &ClusterConnection, mut file: OutputFile) -> Result<(), Failure> {
-    file.write(export_erasure_list(connection)?.as_bytes())?;
+fn write_erasure_list(
+    connection: &ClusterConnection,
+    mut file: OutputFile,
+    encrypts: bool,
+) -> Result<(), Failure> {
+    file.write(export_list(connection, encrypts)?.as_bytes())?;
     file.publish()
 }
 

@@ -7,14 +7,15 @@ use acd::customer_id::{canonical, plain};
 use clap::Args;
 use i18n::tr;
 use proto::api::v1 as api;
-use proto::erased::{ErasedList, hashed};
+use proto::erased::{ErasedList, format_encrypted, hashed};
 use serde::Serialize;
 
 use crate::audit_log::{AuditRow, audit_entries_at};
 use crate::connection::ClusterConnection;
-use crate::failure::Failure;
+use crate::failure::{ErrorCode, Failure};
 use crate::options::values::parse_customer;
 use crate::options::{Options, ReadArgs};
+use crate::output::format::Output;
 use crate::output::{
     Printable, PropertyList, incomplete_warning, missing_field_failure, print, time,
 };
@@ -25,6 +26,9 @@ pub struct CustomerErasedArgs {
     /// Show when this customer was erased, by whom and why, instead of the list.
     #[arg(long, value_name = "CUSTOMER", value_parser = parse_customer)]
     pub proof: Option<String>,
+    /// Print the list unencrypted. By default, an admin's list is encrypted with the recovery key.
+    #[arg(long, conflicts_with = "proof")]
+    pub clear_text: bool,
     /// Read options.
     #[command(flatten)]
     pub read: ReadArgs,
@@ -36,7 +40,8 @@ pub(super) fn run(options: &Options, args: &CustomerErasedArgs) -> Result<String
         Some(customer) => print(&ErasureProof::find(&conversation, customer)?, options.output),
         None => {
             let list = read_erasures(&conversation, args.read)?;
-            let file = with_safeguards(&conversation, &list, args.read)?;
+            let encrypts = !args.clear_text && options.output != Output::Json;
+            let file = format_list(&conversation, &list, args.read, encrypts)?;
             print(&ErasureList::of(list, file), options.output)
         }
     }
@@ -140,22 +145,45 @@ fn hex(number: u128) -> String {
     format!("{number:032x}")
 }
 
-/// Returns the current file for `snapshot restore --erased`.
+/// Returns the current list in clear text.
 pub(crate) fn export_erasure_list(connection: &ClusterConnection) -> Result<String, Failure> {
-    let read = ReadArgs { linearizable: true };
-    with_safeguards(connection, &read_erasures(connection, read)?, read)
+    export_list(connection, false)
 }
 
-/// Formats `list` with the cluster's objections and revocations.
-fn with_safeguards(
+/// Returns the current file for `snapshot restore --erased`.
+pub(super) fn export_list(
+    connection: &ClusterConnection,
+    encrypts: bool,
+) -> Result<String, Failure> {
+    let read = ReadArgs { linearizable: true };
+    format_list(connection, &read_erasures(connection, read)?, read, encrypts)
+}
+
+/// Formats `list` with the cluster's objections and revocations, which only admins receive.
+/// `encrypts` has an effect only for them, and from feature level 7.
+fn format_list(
     connection: &ClusterConnection,
     list: &ErasedList,
     ReadArgs { linearizable }: ReadArgs,
+    encrypts: bool,
 ) -> Result<String, Failure> {
-    let request = api::ExportSafeguardsRequest { linearizable, ..Default::default() };
+    let request = api::ExportSafeguardsRequest {
+        linearizable,
+        with_file_key: encrypts,
+        ..Default::default()
+    };
     // Only admins receive the epoch.
-    let response = list.epoch.map(|_| connection.read(request)).transpose()?;
-    Ok(proto::safeguards::format(list, response.and_then(|it| it.safeguards).as_ref()))
+    let response = list.epoch.map(|_| connection.read(request)).transpose().map_err(|failure| {
+        match encrypts && failure.code == ErrorCode::Unavailable {
+            true => Failure { remedy: tr!("customer-erased-no-key-remedy").into(), ..failure },
+            false => failure,
+        }
+    })?;
+    let api::ExportSafeguardsResponse { safeguards, file_key, .. } = response.unwrap_or_default();
+    let text = proto::safeguards::format(list, safeguards.as_ref());
+    let Some(key) = file_key else { return Ok(text) };
+    format_encrypted(&text, key)
+        .map_err(|_| missing_field_failure(tr!("response-invalid-file-key")))
 }
 
 /// Reads the complete erasure list.

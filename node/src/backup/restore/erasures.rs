@@ -6,10 +6,11 @@ use std::sync::Arc;
 use acd::Centre;
 use acd::erasure::Erasures;
 use acd::time::LogTime;
+use backup::SavedList;
 use proto::erased::{ErasedList, hashed};
 use storage::records::{ErasedCustomers, RecordStore, SortedIndex, UnrecordedContacts};
 
-use super::{BackupError, SavedList};
+use super::BackupError;
 use crate::environment::RealDisk;
 
 /// Applies the erasures in `lists` to everything before log index `before`. Returns those that the

@@ -8,20 +8,12 @@ use acd::features::restores::ReducedAccess;
 use acd::ids::PrincipalId;
 use acd::rejection::Rejection;
 use acd::time::LogTime;
-use proto::erased::ErasedList;
-use proto::stored::v1::{BackupHead, Safeguards};
+use backup::SavedList;
+use proto::stored::v1::BackupHead;
 use storage::assets::AssetStore;
 
 use super::{BackupError, objections};
 use crate::environment::RealDisk;
-
-/// The output of `quorumcall customer erased`.
-#[derive(Debug, Default, PartialEq)]
-pub struct SavedList {
-    pub erased: ErasedList,
-    /// `None` in an empty list, and in that of an earlier release.
-    pub safeguards: Option<Safeguards>,
-}
 
 /// What the saved lists changed in a restored state.
 #[derive(Debug, Default, PartialEq, Eq)]

@@ -1,0 +1,29 @@
+### Restoring a backup.
+
+customer-erased-no-key-remedy = start a voter, which has the key that encrypts the list; or add --clear-text
+response-invalid-file-key = contains an invalid key
+restore-address-remedy = specify --site SITE and --listen HOST:PORT
+restore-address-unknown = the backup has no node address for this site
+restore-addresses = the node at { $site } will listen on { $listen }, and advertise { $address }
+restore-backup-time = the backup was taken at { $taken }
+restore-extracting = restoring the records ({ $megabytes } MB)
+restore-key-prompt = Recovery key or backup passphrase:
+restore-key-remedy = write the recovery key or the backup's passphrase to a file, and name it with --passphrase-file FILE
+restore-list-applied = erasures, objections and revocations were taken from { $name }, written at { $time }
+restore-list-applied-undated = erasures, objections and revocations were taken from { $name }, whose age is unknown
+restore-list-damaged = the encrypted list is truncated or damaged
+restore-list-destination-remedy = add --erased { $destination }, where the cluster kept its list; or accept the loss with --erased /dev/null
+restore-list-empty = the file is empty
+restore-list-locked = the latest list, { $name }, has another passphrase or is damaged
+restore-list-missing = no list of them from after the backup was found
+restore-list-missing-remedy = name the latest output of `quorumcall customer erased`, or a location of automatic backups, with --erased; or accept the loss with --erased /dev/null
+restore-list-needed = the restore would undo later erasures, do-not-call entries and revocations
+restore-list-prompt = List of erased customers (a file or location, `none` to accept the loss of later erasures, objections and revocations, or Enter to stop):
+restore-list-unreadable-remedy = name its key with --erased-passphrase-file; or name another list with --erased, where a location stands for its latest readable list; or accept the loss with --erased /dev/null
+restore-list-unused = warning: { $name } was not used, and may have later erasures, objections and revocations. To apply them, restore again with it as --erased
+restore-no-ca = the newest backup lacks the CA key, so the restore would invalidate all identities
+restore-no-ca-remedy = name an earlier backup from `quorumcall snapshot list`, supply the key with --authority FILE, or add --new-authority
+restore-profile-unknown = the backup records no timing profile, so the node uses `wan`, which suits any latency. For faster failover between nearby sites, change `profile` in node.toml
+restore-progress = restored { $percent } % of the records
+restore-reading = reading { $backup }
+restore-reapplying = applying the later erasures, objections and revocations
