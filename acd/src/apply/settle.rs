@@ -116,7 +116,7 @@ impl Centre {
         self.update_phone_taken(slot);
         if self.agents.get(slot).live_session().is_none() {
             self.matcher.declassify(slot);
-            self.release_waiting_contacts(slot, Media::NONE);
+            self.release_waiting_contacts(slot);
             return false;
         }
         if reclassify {
@@ -125,7 +125,7 @@ impl Centre {
         }
         let gained = self.update_availability(slot);
         if self.matcher.is_waited_for(slot) {
-            self.release_waiting_contacts(slot, self.media_waited_for(slot));
+            self.release_waiting_contacts(slot);
         }
         gained
     }
@@ -156,14 +156,11 @@ impl Centre {
     /// Re-evaluates the contacts that are waiting for `agent` as their preferred agent, so that
     /// none keeps waiting for an agent who has logged out, is unreachable or no longer takes its
     /// medium.
-    ///
-    /// Skips contacts whose medium is in `except`, provided that they can still be bridged to the
-    /// agent.
-    fn release_waiting_contacts(&mut self, agent: Slot<Agent>, except: Media) {
+    fn release_waiting_contacts(&mut self, agent: Slot<Agent>) {
         for contact in self.matcher.waiting_for(agent) {
             let waiting = self.contacts.get(contact);
             let is_reached = self.can_reach(waiting, self.agents.get(agent));
-            if !is_reached || !except.contains(waiting.channel.medium()) {
+            if !is_reached || !self.can_wait_for(waiting, agent) {
                 self.refresh_demand(contact);
             }
         }

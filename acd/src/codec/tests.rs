@@ -76,7 +76,7 @@ fn decoding_matches_previous_release_until_upgrade_is_finalised() {
                 ..
             }) = &mut expected.command
             {
-                progress.rejected = None;
+                progress.rejected.clear();
             }
             assert!(read(&[&second]).is_err(), "{later:?}");
             assert_eq!(read(&[&first, &second]).as_ref(), Ok(&expected), "{later:?}");

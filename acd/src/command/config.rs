@@ -278,7 +278,7 @@ pub enum ConfigCommand {
         /// The webhook's expected revision, or `None` to skip the check.
         expected: Option<Revision>,
     },
-    /// Resumes a webhook's delivery at its first rejected event.
+    /// Sends a webhook's rejected events again.
     ReplayWebhook {
         /// The webhook whose events are sent again.
         webhook: WebhookId,

@@ -109,22 +109,21 @@ pub struct WebhookProgress {
     /// The time range of the events most recently dropped because they could not be delivered in
     /// time, if any.
     pub missed: Option<MissedEvents>,
-    /// The events that the receiver kept rejecting, while they can be replayed.
-    pub rejected: Option<RejectedEvents>,
+    /// The events that the receiver kept rejecting and that await a replay, oldest first.
+    pub rejected: Vec<RejectedEvents>,
 }
 
 impl WebhookProgress {
-    /// Returns the dropped events, unless a replay would deliver them all.
+    /// Returns the period of the dropped events, unless it begins and ends with rejected events.
     pub fn lost(&self) -> Option<MissedEvents> {
-        let is_kept = |missed: &MissedEvents| {
-            self.rejected.is_some_and(|kept| kept.from <= missed.from && missed.to <= kept.to)
-        };
-        self.missed.filter(|missed| !is_kept(missed))
+        let is_kept = |at| self.rejected.iter().any(|kept| (kept.from..=kept.to).contains(&at));
+        self.missed.filter(|missed| !(is_kept(missed.from) && is_kept(missed.to)))
     }
 }
 
-/// The period of the events that were skipped because the receiver kept rejecting them.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+/// An event that was skipped because the receiver kept rejecting it, or a period with several such
+/// events.
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub struct RejectedEvents {
     /// The cluster epoch to which `index` refers.
     pub epoch: u64,
@@ -134,6 +133,10 @@ pub struct RejectedEvents {
     pub from: LogTime,
     /// Log time of the last event.
     pub to: LogTime,
+    /// The `webhook-id` of the only event. `None` for a period, all of whose events are replayed.
+    pub id: Option<Label>,
+    /// Whether an administrator has requested the replay.
+    pub is_replaying: bool,
 }
 
 /// A range of events dropped because they could not be delivered in time.

@@ -8,7 +8,9 @@ use crate::channel::Channel;
 use crate::codec::stored::stored_messages;
 use crate::ids::ContactId;
 use crate::limits::CLUSTER_VERSION_MAX;
-use crate::record::{FeatureRecord, KeyAccess, RecordKey, RecordKind, RetentionClass};
+use crate::record::{
+    FeatureRecord, KeyAccess, MessageRecord, RecordKey, RecordKind, RetentionClass,
+};
 use crate::text::Attributes;
 
 /// A reference to a voicemail, a screenshot or a file that an agent sent. Nodes keep and back up the
@@ -34,6 +36,18 @@ impl ContactFile {
         is_written_live: true,
         export_field: Some("files"),
     };
+
+    /// Iterates over the files of a message's stored attachments.
+    pub fn of_message(record: &MessageRecord) -> impl Iterator<Item = Self> {
+        record.posted().into_iter().flat_map(move |message| {
+            message.content.assets().map(move |asset| Self {
+                contact: record.contact.clone(),
+                asset,
+                about: message.about.clone(),
+                is_voicemail: false,
+            })
+        })
+    }
 
     /// Returns the key of all files.
     pub fn timeline_key() -> RecordKey {

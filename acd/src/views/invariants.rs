@@ -153,7 +153,7 @@ impl Centre {
                     return Err(format!("{} is waiting without an ingress", contact.id));
                 }
                 if let Some(agent) = self.matcher.waits_for(slot)
-                    && !self.media_waited_for(agent).contains(contact.channel.medium())
+                    && !self.can_wait_for(contact, agent)
                 {
                     let agent = self.agents.get(agent).id();
                     return Err(format!(

@@ -6,7 +6,9 @@
 //! The `mail` crate tests it together with parsing and composition.
 
 mod ids;
+mod positions;
 mod thread;
 
 pub use ids::{OwnMessageId, THREAD_KEY_BYTES, address_key, digest, message_name};
+pub use positions::{is_mail, set_positions};
 pub use thread::{MailKind, MailThread, ThreadMail};

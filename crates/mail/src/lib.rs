@@ -19,6 +19,7 @@ mod message;
 mod oauth;
 mod original;
 mod own_addresses;
+mod read_mail;
 mod reader;
 mod responses;
 mod rules;
@@ -26,6 +27,8 @@ mod sent;
 #[cfg(test)]
 mod server_tests;
 mod smtp;
+#[cfg(test)]
+mod test_cluster;
 mod text;
 mod thread;
 #[cfg(test)]

@@ -3,10 +3,8 @@
 use std::convert::Infallible;
 use std::sync::Arc;
 
-use acd::ids::ThreadKey;
-use acd::limits::CUSTOMER_BYTES_MAX;
 use jiff::Timestamp;
-use messaging::{InboxError, InboxSink, IncomingMessage};
+use messaging::{InboxError, InboxSink};
 use tracing::{info, warn};
 
 use crate::account::Account;
@@ -17,32 +15,12 @@ use crate::download::{MailDownload, MailDownloader};
 use crate::error::MailError;
 use crate::imap::ImapConnection;
 use crate::message::{MailHeaders, run_parser};
-use crate::rules::routing_of;
+use crate::read_mail::ReadMail;
 use crate::text::digest;
-use crate::thread::address_key;
 use crate::triage::{placeholder, triage};
 
 /// The epoch of a folder that has never been opened. It causes a scan by arrival time.
 const UNOPENED_EPOCH: &str = "unopened";
-
-/// A mail whose thread may depend on earlier mails.
-pub(crate) struct ReadMail {
-    pub message: IncomingMessage,
-    related_threads: Vec<String>,
-}
-
-impl ReadMail {
-    /// Moves the mail into the first related thread in which its sender has taken part.
-    pub async fn into_threaded(mut self, sink: &InboxSink) -> Result<IncomingMessage, InboxError> {
-        for thread in &self.related_threads {
-            if crate::thread::is_answer(&sink.read_thread(thread).await?, &self.message.content) {
-                self.message.thread = ThreadKey::new(thread)?;
-                break;
-            }
-        }
-        Ok(self.message)
-    }
-}
 
 /// The local state of a mailbox's reader, which outlives its connections.
 #[derive(Default)]
@@ -132,33 +110,7 @@ impl MailReader {
                 && now - summary.arrived_at < DAY_SECS
                 && self.acknowledgements.try_claim(&mail.customer, &mail.id, now)
         });
-        let mut attributes = vec![("name", mail.customer_name)];
-        if !(1..=CUSTOMER_BYTES_MAX).contains(&mail.customer.len()) {
-            // Without a customer id, the mail could not be erased.
-            attributes.push(("customer", format!("mail-{}", mail.thread)));
-        }
-        if !mail.content.from.is_empty()
-            && address_key(&mail.content.from) != address_key(&mail.customer)
-        {
-            // Mail servers authenticate only `From`, so `Reply-To` is a claim.
-            attributes.push(("unverified", "true".to_owned()));
-            if mail.content.from.len() <= CUSTOMER_BYTES_MAX {
-                attributes.push(("sender", mail.content.from.clone()));
-            }
-        }
-        attributes.push(("from", mail.customer));
-        attributes.retain(|(_, value)| !value.is_empty());
-        let message = IncomingMessage {
-            routing: routing_of(&account.config.rules, &mail.content, &mail.delivered_to),
-            thread: ThreadKey::new(&mail.thread).expect("32 hexadecimal digits are a valid key"),
-            id: mail.id,
-            content: mail.content,
-            handling: mail.handling,
-            arrived_at_ms: u64::try_from(summary.arrived_at * 1_000).ok().filter(|&at| at > 0),
-            attributes,
-            acknowledgement,
-        };
-        Ok(Some(ReadMail { message, related_threads: mail.related_threads }))
+        Ok(Some(ReadMail::new(mail, &account.config, summary.arrived_at, acknowledgement)))
     }
 }
 

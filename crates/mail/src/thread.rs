@@ -3,14 +3,15 @@
 //! A new thread's key is a hash of its correspondent, subject and root Message-ID. Our own
 //! Message-IDs embed the key, so a mail that cites one finds its thread from any sender. Another
 //! participant's answer to the customer's own mail has a key of its own, and joins a related thread
-//! only if that thread lists its sender.
+//! only if that thread lists its sender. An answer that has lost all ids joins the only recent
+//! thread that has its sender and subject.
 
-use mail_thread::{MailThread, THREAD_KEY_BYTES};
+use mail_thread::{MailKind, MailThread, THREAD_KEY_BYTES};
 pub(crate) use mail_thread::{OwnMessageId, address_key};
 use proto::api::v1::RecordedMessage;
 use proto::stored::v1::MessageContent;
 
-use crate::message::MailHeaders;
+use crate::message::{MailHeaders, MailOrigin};
 use crate::text::digest;
 
 /// Each related thread costs a read from the cluster.
@@ -19,6 +20,9 @@ const RELATED_THREADS_MAX: usize = 8;
 const TOPIC_CHARS_MAX: usize = 60;
 /// The maximum length of a prefix such as `Re`, `AW` or `Відповідь`.
 const PREFIX_CHARS_MAX: usize = 10;
+/// The prefixes of replies. Unlike a forward's, they do not introduce another person's mail.
+const REPLY_PREFIXES: [&str; 12] =
+    ["re", "aw", "sv", "antw", "odp", "res", "відп", "відповідь", "отв", "ответ", "回复", "答复"];
 
 /// Returns the ancestors of a mail that a gateway sent, newest first.
 pub(crate) fn own_ancestors(headers: &MailHeaders) -> impl Iterator<Item = OwnMessageId<'_>> {
@@ -49,6 +53,42 @@ pub(crate) fn related_threads(headers: &MailHeaders) -> Vec<String> {
     threads.dedup();
     threads.truncate(RELATED_THREADS_MAX);
     threads
+}
+
+/// Returns the addresses whose threads a reply may answer although it cites none of their mails.
+/// Programs and web forms write for many people, so their mails have none.
+pub(crate) fn related_customers(headers: &MailHeaders) -> Vec<String> {
+    let is_candidate = own_ancestors(headers).next().is_none()
+        && headers.origin == MailOrigin::Person
+        && address_key(&headers.from) == address_key(&headers.reply_to)
+        && has_reply_prefix(&headers.subject)
+        && !topic(without_trailing_tags(&headers.subject)).is_empty();
+    let addresses = [&headers.reply_to].into_iter().chain(&headers.all_to).chain(&headers.cc);
+    addresses.filter(|_| is_candidate).take(RELATED_THREADS_MAX).cloned().collect()
+}
+
+/// Returns whether a subject begins with a prefix such as `Re:` or `[EXTERNAL] AW[2]:`.
+fn has_reply_prefix(mut subject: &str) -> bool {
+    while let Some((_, rest)) =
+        subject.trim_start().strip_prefix('[').and_then(|rest| rest.split_once(']'))
+    {
+        subject = rest;
+    }
+    subject.split_once([':', '：']).is_some_and(|(prefix, _)| {
+        let word = prefix.trim_matches(|c: char| !c.is_alphabetic()).to_lowercase();
+        REPLY_PREFIXES.contains(&word.as_str())
+    })
+}
+
+/// Like [`is_answer`], for a mail that cites nothing. Anyone can open a thread in another's name, so
+/// the thread's first mail must be from its reply address, or an agent must have written.
+pub(crate) fn is_uncited_answer(history: &[RecordedMessage], mail: &MessageContent) -> bool {
+    let thread = MailThread::new(history);
+    let is_own_address = thread.mails().first().is_some_and(|first| {
+        address_key(&first.content.from) == address_key(&first.position.reply_to)
+    });
+    (is_own_address || thread.mails().iter().any(|it| it.kind == MailKind::Sent))
+        && is_answer(history, mail)
 }
 
 /// Returns whether `mail` is a participant's answer on one of the subjects of a related thread.

@@ -8,7 +8,7 @@ use crate::message::{DeliveryReport, MailHeaders, MailOrigin, ParsedMail, finger
 use crate::original::MailLocator;
 use crate::own_addresses::{self, contains_address};
 use crate::text::digest;
-use crate::thread::{OwnMessageId, own_ancestors, related_threads, thread_key};
+use crate::thread::{OwnMessageId, own_ancestors, related_customers, related_threads, thread_key};
 
 /// A mail in the form in which the cluster receives it.
 #[derive(Debug)]
@@ -25,6 +25,8 @@ pub(crate) struct TriagedMail {
     pub sent_at: Option<i64>,
     /// The threads that the mail joins instead if its sender is a participant.
     pub related_threads: Vec<String>,
+    /// The customers whose threads the mail may answer without citing them.
+    pub related_customers: Vec<String>,
     /// The envelope's recipients, as far as they are known.
     pub delivered_to: Vec<String>,
 }
@@ -41,6 +43,7 @@ impl TriagedMail {
             may_acknowledge: false,
             sent_at: headers.sent_at,
             related_threads: Vec::new(),
+            related_customers: Vec::new(),
             delivered_to: headers.delivered_to.clone(),
         }
     }
@@ -134,6 +137,8 @@ pub(crate) fn triage(raw: &[u8], summary: MailSummary, own: &[String]) -> Triage
         mail.handling = MessageHandling::Notice(SetAsideReason::AutomaticReply);
     } else {
         mail.related_threads = related_threads(headers);
+        mail.related_customers = related_customers(headers);
+        mail.related_customers.retain(|address| !contains_address(own, address));
         mail.may_acknowledge = headers.origin == MailOrigin::Person
             && headers.references.is_empty()
             && !headers.reply_to.is_empty()

@@ -152,19 +152,25 @@ impl InboxSink {
         })
     }
 
-    /// Reads a thread's latest messages, including all that have been delivered to this sink.
+    /// Reads a thread's latest messages, and lists the threads of the addresses in `customers`. The
+    /// response reflects all messages that have been delivered to this sink.
     ///
     /// # Errors
     ///
     /// Fails if no current node responds.
-    pub async fn read_thread(&self, thread: &str) -> Result<Vec<api::RecordedMessage>, InboxError> {
+    pub async fn read_thread(
+        &self,
+        thread: String,
+        customers: Vec<String>,
+    ) -> Result<api::GetThreadResponse, InboxError> {
         let request = api::GetThreadRequest {
             inbox: self.inbox.to_string(),
-            thread: thread.to_owned(),
+            thread,
+            customers,
             min_index: self.committed_index.load(Relaxed),
             ..Default::default()
         };
-        Ok(self.client().ask(request).await?.messages)
+        Ok(self.client().ask(request).await?)
     }
 
     /// Commits a read position without a message.

@@ -111,6 +111,7 @@ impl VisitorEvents {
             after,
             limit: PAGE_SIZE,
             min_index,
+            ..Default::default()
         };
         let client = self.state.client();
         let page = bounded(&self.state.limits.concurrent_reads, client.ask(request)).await?;

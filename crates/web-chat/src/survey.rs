@@ -51,9 +51,9 @@ pub(crate) async fn record_answer(
     let request = GetThreadRequest {
         inbox: state.config.name.as_str().to_owned(),
         thread: thread.as_str().to_owned(),
-        after: None,
         limit: PAGE_SIZE,
         min_index: state.threads().index().ok_or(ChatError::Unavailable)?,
+        ..Default::default()
     };
     let client = state.client();
     let page = bounded(&state.limits.concurrent_reads, client.ask(request)).await?;

@@ -3,11 +3,12 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use acd::asset::Asset;
+use acd::asset::{Asset, AssetId};
 use acd::features::prompts::wav;
 use acd::level;
 use acd::time::{LogTime, Millis};
 use openraft_rt::{AsyncRuntime, Instant as _};
+use storage::StorageError;
 use storage::assets::{AssetStore, DISCARDED_GRACE_PERIOD};
 
 use super::Assets;
@@ -34,6 +35,30 @@ struct SeenErasure {
 /// Returns whether `content` is a prompt or a part of a do-not-call list, whose deletion can be undone.
 fn is_configuration(content: &[u8]) -> bool {
     wav::is_valid(content) || dialler::do_not_call::is_part(content)
+}
+
+/// The inputs of one garbage collection.
+struct Collection {
+    referenced: BTreeSet<Asset>,
+    discarded: BTreeSet<AssetId>,
+    /// Whether unavailable records may keep any asset that is not discarded.
+    has_record_gap: bool,
+    erased_at: Option<LogTime>,
+    now: LogTime,
+}
+
+impl Collection {
+    /// Deletes the assets whose grace period has ended, and returns their number.
+    fn run(self, store: &AssetStore) -> Result<usize, StorageError> {
+        let Self { mut referenced, discarded, has_record_gap, erased_at, now } = self;
+        if has_record_gap {
+            let stored = store.list().into_iter();
+            referenced.extend(stored.filter(|asset| !discarded.contains(&asset.id)));
+        }
+        let expired = store.collect(&referenced, &discarded, now)?;
+        let erased = erased_at.map(|at| store.collect_after_erasure(at, now, is_configuration));
+        Ok(expired + erased.transpose()?.unwrap_or(0))
+    }
 }
 
 impl<RT: AsyncRuntime> Assets<RT> {
@@ -89,15 +114,11 @@ impl<RT: AsyncRuntime> Assets<RT> {
         let (records, erased_at) = (self.vitals.records.clone(), erasure.seen_at);
         referenced.extend(files);
         discarded.extend(records.released_files());
-        if has_gap && state.view().centre().version() >= level::CONTACT_FILES {
-            let stored = self.store().list().into_iter();
-            referenced.extend(stored.filter(|asset| !discarded.contains(&asset.id)));
-        }
+        let has_record_gap = has_gap && state.view().centre().version() >= level::CONTACT_FILES;
+        let collection = Collection { referenced, discarded, has_record_gap, erased_at, now };
         let collect = move |store: &AssetStore| {
-            let expired = store.collect(&referenced, &discarded, now)?;
-            records.prune_released_files(|id| store.contains(id))?;
-            let erased = erased_at.map(|at| store.collect_after_erasure(at, now, is_configuration));
-            Ok(expired + erased.transpose()?.unwrap_or(0))
+            let count = collection.run(store)?;
+            records.prune_released_files(|id| store.contains(id)).map(|()| count)
         };
         match self.with_store(collect).await {
             Ok(0) => {}
@@ -134,5 +155,35 @@ impl<RT: AsyncRuntime> Assets<RT> {
         if let Some(status) = failure.filter(|_| warns) {
             tracing::warn!(why = status.message(), "asset backfill failed; will retry");
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::sync::Arc;
+
+    use storage::assets::GRACE_PERIOD;
+
+    use super::*;
+    use crate::environment::RealDisk;
+
+    #[test]
+    fn record_gap_keeps_all_files_but_the_released() {
+        let dir = tempfile::tempdir().unwrap();
+        let store = AssetStore::open(Arc::new(RealDisk::new(dir.path()))).unwrap();
+        let [unknown, released] = ["unknown", "released"].map(|it| store.insert(it.as_bytes()));
+        let (unknown, released) = (unknown.unwrap(), released.unwrap());
+        let stored_after = |periods: u64, has_record_gap| {
+            let (referenced, discarded) = (BTreeSet::new(), BTreeSet::from([released.id]));
+            let (erased_at, now) = (Some(LogTime(0)), LogTime(periods * GRACE_PERIOD.0));
+            Collection { referenced, discarded, has_record_gap, erased_at, now }
+                .run(&store)
+                .unwrap();
+            Vec::from_iter(store.list())
+        };
+        assert_eq!(stored_after(0, true).len(), 2);
+        assert_eq!(stored_after(2, true), [unknown]);
+        assert_eq!(stored_after(3, false), [unknown], "the grace period starts after the gap");
+        assert_eq!(stored_after(4, false), []);
     }
 }

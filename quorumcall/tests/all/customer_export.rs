@@ -2,10 +2,16 @@
 
 use std::fs;
 
+use acd::features::prompts::wav;
+use acd::ids::PrincipalId;
+use acd::text::Attributes;
+use client::Client;
+use proto::api::v1 as api;
 use serde_json::json;
+use storage::records::segment_file;
 use test_support::ClusterPermit;
 
-use crate::sites::{Operator, bootstrap_sites, text, with_long_timeout};
+use crate::sites::{Operator, TEST_TIMEOUT, bootstrap_sites, start, text, with_long_timeout};
 use crate::world::{expect_success, json as parsed};
 
 const CENTRE: &str = r#"
@@ -44,7 +50,7 @@ fn export_has_campaign_rows_or_fails() {
     assert!(rows[0]["values"].to_string().contains("Anna") && !rows.to_string().contains("Borys"));
 
     for (user, gap) in [("lead", "scope"), ("clerk", "campaign-rows")] {
-        let user = acd::ids::PrincipalId::new(user).expect("a slug");
+        let user = PrincipalId::new(user).expect("a slug");
         cluster.identity(&user).expect("an identity");
         let user = Operator::at(cluster.identity_path(&user));
         let failed = run_as(&user, export);
@@ -59,4 +65,51 @@ fn export_has_campaign_rows_or_fails() {
     assert!(text(&rejected.stderr).contains("audit log would keep"), "{rejected:?}");
     run("customer erase +380671234567 --yes --reason request");
     assert_eq!(parsed(&run(export))["campaign_rows"], json!([]));
+}
+
+#[test]
+fn export_reports_a_record_gap_and_keeps_the_readable_files() {
+    const CENTRE: &str = r#"
+site = [{ id = "kyiv", name = "Kyiv" }]
+queue = [{ id = "mailbox", name = "Mailbox", channels = ["message"] }]
+principal = [{ id = "clerk", roles = ["ingress", "supervisor", "listener"], site = "kyiv" }]
+"#;
+    let _turn = ClusterPermit::acquire_idle();
+    let (mut cluster, operator) = bootstrap_sites(&["kyiv"], "customer-export-gap", "metro");
+    let file = cluster.dir().join("centre.toml").display().to_string();
+    fs::write(&file, CENTRE).expect("writable");
+    operator.run_ok(&["apply", "-f", &file, "--yes", "--reason", "test"]);
+    let clerk = PrincipalId::new("clerk").expect("a slug");
+    let identity = cluster.identity(&clerk).expect("an identity");
+    let attributes = Attributes::default().with_appended("from", "+380671234567").expect("short");
+    let voicemail = api::DeliverVoicemailRequest {
+        contact: "vm-1".into(),
+        queue: "mailbox".into(),
+        attributes: attributes.as_bytes().to_vec().into(),
+        wav: wav::encode(&[7; 8_000]).into(),
+        age_ms: 0,
+    };
+    let endpoints = [cluster.endpoint(1).expect("a node").to_owned()];
+    tokio::runtime::Runtime::new().expect("threads").block_on(async {
+        let client = Client::only_at(&identity, &endpoints, TEST_TIMEOUT).expect("a client");
+        client.deliver_voicemail(&voicemail).await.expect("a quorum");
+    });
+    let clerk = Operator::at(cluster.identity_path(&clerk));
+    let export = |options: &[&str]| {
+        let line = [&["customer", "export", "+380671234567"], options].concat();
+        clerk.command(&with_long_timeout(&line)).output().expect("the binary starts")
+    };
+    let files = parsed(&expect_success(export(&[])))["files"].take();
+    assert_eq!(files[0]["name"], "voicemail.wav");
+
+    cluster.kill(1);
+    let damaged = cluster.data_dir(1).join(segment_file(0, 1));
+    fs::create_dir_all(damaged.parent().expect("a directory")).expect("writable");
+    fs::write(damaged, "damaged").expect("writable");
+    let _cluster = start(cluster);
+    let failed = export(&[]);
+    assert!(text(&failed.stderr).contains("E-EXPORT-INCOMPLETE"), "{failed:?}");
+    assert!(!failed.status.success() && failed.stdout.is_empty(), "{failed:?}");
+    let partial = parsed(&expect_success(export(&["--allow-incomplete"])));
+    assert_eq!([&partial["gaps"], &partial["files"]], [&json!(["records"]), &files]);
 }

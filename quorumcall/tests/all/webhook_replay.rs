@@ -7,7 +7,7 @@ use proto::stored::v1::config_command::{Command, ReportWebhook};
 use test_support::ClusterPermit;
 
 use crate::http::{Gateway, bootstrap_for_http};
-use crate::messaging::reads::receive;
+use crate::messaging::reads::{receive, transcript};
 use crate::receiver::start_receiver;
 use crate::world::{TEST_TIMEOUT, reserve_address, wait_until};
 
@@ -18,11 +18,12 @@ async fn read_progress(client: &Client) -> (stored::WebhookProgress, u64) {
     (listed.webhooks.remove(0).progress.expect("a cursor"), token.index)
 }
 
-/// Reports as a gateway that has skipped all events so far, which takes a real one an hour.
-async fn skip_events(client: &Client) {
+/// Reports as a gateway that has skipped all events up to `to_ms`, which takes a real one an hour.
+async fn skip_events(client: &Client, to_ms: u64) {
     let (start, end) = read_progress(client).await;
-    let stored::WebhookProgress { epoch, index, upto_ms, .. } = start;
-    let rejected = Some(stored::RejectedEvents { epoch, index, from_ms: upto_ms, to_ms: upto_ms });
+    let stored::WebhookProgress { epoch, index, upto_ms: from_ms, .. } = start;
+    let rejected =
+        vec![stored::RejectedEvents { epoch, index, from_ms, to_ms, ..Default::default() }];
     for progress in [None, Some(stored::WebhookProgress { index: end, rejected, ..start })] {
         let report = ReportWebhook { webhook: "crm".into(), sender: "hooks 1".into(), progress };
         let command = stored::ConfigCommand { command: Some(Command::ReportWebhook(report)) };
@@ -48,12 +49,13 @@ fn replay_delivers_skipped_events_and_clears_the_alarm() {
     world.must_run(&[&add[..], &["--allow-address", "127.0.0.1"]].concat());
 
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().unwrap();
-    let contact = runtime.block_on(async {
+    let (client, contact) = runtime.block_on(async {
         let identity = Identity::load(&identity).expect("an identity");
         let client = Client::new(&identity, &[], TEST_TIMEOUT).expect("a node");
         let contact = receive(&client, "support", "olena", "Hello").await;
-        skip_events(&client).await;
-        contact
+        let to_ms = transcript(&client, &contact).await[0].at_ms;
+        skip_events(&client, to_ms).await;
+        (client, contact)
     });
     let has_alarm = || {
         let listed = world.run_as_operator(&["alarm", "list", "-o", "json"]);
@@ -66,5 +68,7 @@ fn replay_delivers_skipped_events_and_clears_the_alarm() {
     let next = || events.recv_timeout(TEST_TIMEOUT).expect("an event").event();
     let replayed = std::iter::repeat_with(next).find(|event| event["subject"] == contact.as_str());
     assert_eq!(replayed.expect("an endless iterator")["type"], "quorumcall.contact.enqueued");
+    // A later event ends the replay of a period.
+    runtime.block_on(receive(&client, "support", "taras", "Hello"));
     wait_until("the alarm clears", || !has_alarm());
 }

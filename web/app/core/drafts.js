@@ -23,6 +23,9 @@ const REVIEW_KEY = / review \d+ /
 /** How long a draft waits for a contact that was requeued while its agent was disconnected. */
 const ORPHAN_LIFETIME_MS = 12 * 3_600_000
 
+/** The number of contacts in one request, which stays within the limit of a request's body. */
+const CHECKED_AT_ONCE_MAX = 100
+
 /** @param {string | null} key A key of `localStorage`. */
 export const isDraftKey = key => Boolean(key?.startsWith(PREFIX))
 
@@ -76,6 +79,19 @@ export function expireDrafts(inUse, now = Date.now()) {
   for (const key of storedKeys()) {
     if (isOld(key, now) && !inUse.some(draft => draft.key === key)) localStorage.removeItem(key)
   }
+}
+
+/**
+ * Removes the drafts of conversations that have closed, for example by an erasure, whoever wrote them.
+ * @param {string[]} inUse The contacts that the agent has.
+ * @param {(contacts: string[]) => Promise<string[]>} findClosed
+ */
+export async function removeClosedDrafts(inUse, findClosed) {
+  const contactOf = (/** @type {string} */ key) => key.slice(key.indexOf(' ', PREFIX.length) + 1)
+  const keys = storedKeys().filter(key => !REVIEW_KEY.test(key) && !inUse.includes(contactOf(key)))
+  if (!keys.length) return
+  const closed = await findClosed(keys.slice(0, CHECKED_AT_ONCE_MAX).map(contactOf))
+  for (const key of keys) if (closed.includes(contactOf(key))) localStorage.removeItem(key)
 }
 
 /** Removes old drafts of reviews, whose comments may concern a customer who has since been erased. */

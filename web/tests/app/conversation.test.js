@@ -3,7 +3,7 @@ import './environment.js'
 import assert from 'node:assert/strict'
 import {beforeEach, test} from 'node:test'
 import {splitLinks, splitMatches, splitQuote} from '../../app/components/transcript-text.js'
-import {clearDrafts, Draft, expireDrafts, expireReviewDrafts} from '../../app/core/drafts.js'
+import {clearDrafts, Draft, expireDrafts, expireReviewDrafts, removeClosedDrafts} from '../../app/core/drafts.js'
 import {Outbox} from '../../app/screens/agent/conversation/outbox.js'
 import {fillNames, findNumber, matchReplies, shortcutAt} from '../../app/screens/agent/conversation/text.js'
 import {ReviewDraft} from '../../app/screens/quality/review/draft.js'
@@ -72,6 +72,18 @@ test('drafts expire unless in use, and sign-out removes the rest', () => {
   assert.deepEqual(texts(), ['Dear', ''])
   clearDrafts()
   assert.deepEqual([...kept.keys()], ['quorumcall.language'])
+})
+
+test('a kept draft goes when its conversation closes', async () => {
+  const drafts = ['own', 'reassigned', 'erased', 'review 1 now'].map(contact => new Draft('anna', contact))
+  drafts.push(new Draft('ihor', 'erased'))
+  for (const draft of drafts) draft.write({text: 'Dear'})
+  await removeClosedDrafts(['own'], async contacts => contacts.filter(contact => contact !== 'reassigned'))
+  assert.deepEqual(
+    drafts.map(draft => draft.read().text),
+    ['Dear', 'Dear', '', 'Dear', ''],
+  )
+  await removeClosedDrafts(['own', 'reassigned'], () => assert.fail('no draft needs a request'))
 })
 
 test('an agent can reply while the storage is full', async ({mock}) => {

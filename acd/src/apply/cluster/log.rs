@@ -113,6 +113,9 @@ impl Centre {
         if to == level::CONTACT_FILES {
             self.migrate_contact_files();
         }
+        if to == level::RELIABLE_INTAKE {
+            self.narrow_blocks();
+        }
         if to == level::DEFAULT_RESCUE {
             self.apply_continuity_defaults();
         }

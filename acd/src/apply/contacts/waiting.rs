@@ -183,7 +183,7 @@ impl Centre {
         let medium = contact.channel.medium();
         let in_time = self.clocks.now < until;
         let found = self.agents.find(id.as_str()).filter(|agent| {
-            self.media_waited_for(*agent).contains(medium)
+            self.can_wait_for(contact, *agent)
                 && (in_time || self.is_available_for(*agent, medium))
                 && !contact.excludes(&id, self.clocks.now)
                 && self.can_reach(contact, self.agents.get(*agent))
@@ -192,6 +192,12 @@ impl Centre {
             self.give_up_preferred_agent(slot);
         }
         found
+    }
+
+    /// Returns whether `contact` may wait for `agent` as its preferred agent.
+    pub(crate) fn can_wait_for(&self, contact: &Contact, agent: Slot<crate::agent::Agent>) -> bool {
+        self.media_waited_for(agent).contains(contact.channel.medium())
+            || self.is_owner_at_work(contact, self.agents.get(agent))
     }
 
     /// Clears a contact's preferred agent. Does not update the matcher.

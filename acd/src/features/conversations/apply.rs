@@ -112,6 +112,9 @@ impl Centre {
             ),
             C::UnlinkCustomer { contact } => self.unlink_customer(principal, &contact),
             C::KeepDraftFile { contact, asset } => self.keep_draft_file(&contact, asset),
+            C::RecordSentFiles { files, erasure, is_last } => {
+                self.record_sent_files(files, erasure, is_last)
+            }
         }
     }
 }

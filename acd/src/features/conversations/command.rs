@@ -10,6 +10,7 @@ use crate::channel::Channel;
 use crate::codec::stored::{Stored, stored_commands, stored_messages};
 use crate::config::{Priority, Requirements};
 use crate::ids::{AgentId, ContactId, InboxId, OfferToken, QueueId, ThreadKey};
+use crate::record::ContactFile;
 use crate::text::{Attributes, Label};
 use crate::time::LogTime;
 
@@ -254,6 +255,16 @@ pub enum ConversationCommand {
         /// The file. A majority of sites has stored it.
         asset: Asset,
     },
+    /// Records the files of replies that were delivered below feature level 7. Sent by the leader.
+    RecordSentFiles {
+        /// Files that a majority of sites has stored.
+        files: Vec<ContactFile>,
+        /// The log index of the latest erasure before the replies were read. After another erasure,
+        /// the command is ignored.
+        erasure: u64,
+        /// Whether no further files remain.
+        is_last: bool,
+    },
 }
 
 impl ConversationCommand {
@@ -280,6 +291,7 @@ impl ConversationCommand {
             | Self::StartMail { .. }
             | Self::AddNote { .. }
             | Self::KeepDraftFile { .. }
+            | Self::RecordSentFiles { .. }
             | Self::Whisper { .. }
             | Self::Assign { .. }
             | Self::Close { .. }
@@ -358,6 +370,7 @@ stored_commands! {
         LinkCustomer { contact, customer }
         UnlinkCustomer { contact }
         KeepDraftFile { contact, asset }
+        RecordSentFiles { files, erasure, is_last }
     }
 }
 

@@ -2,12 +2,14 @@
 
 use alloc::vec::Vec;
 
-use super::Conversations;
+use super::{Conversations, limits};
+use crate::apply::Outcome;
 use crate::asset::Asset;
 use crate::ids::ContactId;
 use crate::level;
 use crate::output::record::raw_identifiers;
 use crate::record::ContactFile;
+use crate::reply::Reply;
 use crate::state::centre::Centre;
 use crate::text::Attributes;
 
@@ -17,15 +19,7 @@ impl Centre {
         let state = &self.features.conversations;
         let mut files = state.files.clone();
         if self.supports_level(level::CONTACT_FILES) {
-            for record in &state.records {
-                let Some(message) = record.posted() else { continue };
-                files.extend(message.content.assets().map(|asset| ContactFile {
-                    contact: record.contact.clone(),
-                    asset,
-                    about: message.about.clone(),
-                    is_voicemail: false,
-                }));
-            }
+            files.extend(state.records.iter().flat_map(ContactFile::of_message));
         }
         files
     }
@@ -38,6 +32,27 @@ impl Centre {
         self.features.conversations.files.push(file);
     }
 
+    /// Returns whether the leader has yet to record the files of replies that were delivered before
+    /// finalisation. Only the message records name them.
+    pub fn has_unrecorded_files(&self) -> bool {
+        self.inboxes().any(|inbox| inbox.has_unrecorded_files)
+    }
+
+    pub(super) fn record_sent_files(
+        &mut self,
+        files: Vec<ContactFile>,
+        erasure: u64,
+        is_last: bool,
+    ) -> Outcome {
+        // A record that follows its customer's erasure would survive it.
+        if erasure == self.erasures.latest_index() {
+            let state = &mut self.features.conversations;
+            state.files.extend(files.into_iter().take(limits::SENT_FILES_BATCH_MAX));
+            state.inboxes.values_mut().for_each(|it| it.inbox.has_unrecorded_files &= !is_last);
+        }
+        Ok(Reply::Done)
+    }
+
     /// Records the voicemails, screenshots and undelivered attachments that the state holds at
     /// finalisation.
     pub(crate) fn migrate_contact_files(&mut self) {
@@ -46,6 +61,7 @@ impl Centre {
         }
         self.migrate_screenshots();
         let Conversations { inboxes, files, .. } = &mut self.features.conversations;
+        inboxes.values_mut().for_each(|it| it.inbox.has_unrecorded_files = true);
         for reply in inboxes.values().flat_map(|inbox| inbox.outbox.iter()) {
             // Without its customer's identifiers, a file could outlast their erasure.
             let Some(route) = &reply.route else { continue };

@@ -1,7 +1,7 @@
 //! Threads without a live contact: pending or recently closed. A thread's next contact continues
 //! from its entry.
 
-use alloc::{format, string::String, vec::Vec};
+use alloc::{collections::BTreeSet, format, string::String, vec::Vec};
 
 use super::customer_table::{CustomerEntry, stored_entity};
 use super::{Conversation, ConversationSlots, Conversations, Parking, ReturnRoute, limits};
@@ -110,6 +110,28 @@ impl Centre {
         let (Conversations { pending, closed, .. }, id) =
             (&self.features.conversations, thread_id(inbox, thread));
         pending.with_id(&id).next().or_else(|| closed.with_id(&id).next())
+    }
+
+    /// Returns the live, pending and recently closed e-mail threads of `inbox` whose customer has one
+    /// of the canonical `addresses`, newest first. Scans the live conversations.
+    pub fn customer_threads(&self, inbox: &InboxId, addresses: &[String]) -> Vec<&ThreadKey> {
+        let Conversations { live, pending, closed, .. } = &self.features.conversations;
+        let is_theirs = |channel, attributes: &Attributes| {
+            channel == Channel::Email
+                && customer(channel, attributes).is_some_and(|id| addresses.contains(&id))
+        };
+        let live = live.iter().filter(|it| it.inbox == *inbox).filter_map(|it| {
+            let contact = self.contact(&it.contact)?;
+            is_theirs(contact.channel, &contact.attributes).then_some((self.now(), &it.thread))
+        });
+        let inactive = (addresses.iter())
+            .flat_map(|id| pending.with_id(id).chain(closed.with_id(id)))
+            .filter(|it| it.inbox == *inbox && is_theirs(it.route.channel, &it.route.attributes));
+        let mut threads = Vec::from_iter(live.chain(inactive.map(|it| (it.since, &it.thread))));
+        threads.sort_unstable();
+        // A thread in wrap-up is both live and closed.
+        let mut seen = BTreeSet::new();
+        threads.into_iter().rev().map(|(_, thread)| thread).filter(|it| seen.insert(*it)).collect()
     }
 
     /// Shortens `duration` to the retention of contacts.

@@ -7,7 +7,7 @@ use super::{OutboxEntry, limits};
 use crate::apply::{Outcome, unknown_object};
 use crate::codec::stored::stored_messages;
 use crate::config::limit;
-use crate::ids::{ContactId, InboxId, PrincipalId};
+use crate::ids::{ContactId, InboxId, PrincipalId, QueueId};
 use crate::rejection::Rejection;
 use crate::reply::Reply;
 use crate::roles::{Role, Roles};
@@ -36,12 +36,21 @@ pub struct Inbox {
     pub importable: u32,
     /// Whether an administrator accepted their import, or `None` until the decision.
     pub import_accepted: Option<bool>,
+    /// Whether replies from below feature level 7 may have files without a record.
+    pub has_unrecorded_files: bool,
+    /// The last queue that a messenger's message named and that took it.
+    pub last_queue: Option<QueueId>,
+    /// The last queue that a messenger's message named and that could not take it.
+    pub rejected_queue: Option<QueueId>,
+    /// The time of that message.
+    pub rerouted: LogTime,
 }
 
 stored_messages! {
     Inbox {
-        id, owner, holder, cursor, is_mailbox, importable, import_accepted;
-        leased_until as leased_until_ms, used as used_ms
+        id, owner, holder, cursor, is_mailbox, importable, import_accepted, has_unrecorded_files,
+        last_queue, rejected_queue;
+        leased_until as leased_until_ms, used as used_ms, rerouted as rerouted_ms
     }
 }
 
@@ -135,6 +144,10 @@ impl Centre {
                 is_mailbox: false,
                 importable: 0,
                 import_accepted: None,
+                has_unrecorded_files: false,
+                last_queue: None,
+                rejected_queue: None,
+                rerouted: LogTime(0),
             }
             .into()
         });

@@ -43,7 +43,7 @@ pub const PARKING_MAX: Millis = Millis::days(90);
 pub const CLOSED_THREADS_MAX: usize = 50_000;
 /// How long the state keeps a closed thread or a screenshot, unless contacts expire sooner.
 pub const RECENT_FOR: Millis = Millis::days(30);
-/// The longest wait of an assigned or returning parked conversation for its busy owner.
+/// The longest wait of an assigned or returning parked conversation for its owner.
 pub const ASSIGNED_WAIT_MAX: Millis = Millis::hours(8);
 /// Maximum number of conversations in one bulk command.
 pub const BULK_MAX: usize = 200;
@@ -63,3 +63,7 @@ pub const CHAT_SCREENSHOTS_MAX: usize = 10;
 pub const SCREENSHOTS_MAX: usize = 1_000;
 /// Maximum number of uploaded files that a conversation keeps for replies. The oldest make room.
 pub const DRAFT_FILES_MAX: usize = 50;
+/// Maximum number of earlier replies' files that one command records.
+pub const SENT_FILES_BATCH_MAX: usize = 20;
+/// How long an inbox's last use of a fallback queue is reported.
+pub const REROUTING_REPORTED_FOR: Millis = Millis::days(3);

@@ -1,7 +1,9 @@
 //! The roles, scopes and audit entries of conversation commands.
 
 use super::ConversationCommand as C;
-use crate::command::metadata::{centre_wide_metadata, scoped_admin_metadata, unaudited_metadata};
+use crate::command::metadata::{
+    centre_wide_metadata, node_only_metadata, scoped_admin_metadata, unaudited_metadata,
+};
 use crate::command::{CommandMetadata, ScopeHandling, Subject};
 use crate::ids::ContactId;
 use crate::level;
@@ -49,6 +51,9 @@ pub(super) fn of(command: &C) -> CommandMetadata<'_> {
             .via_dedicated_method("a reply with attachments must be sent to the Messages service"),
         C::ReportBounce { .. } => metadata.nodes_only("report a failed reply with ReportDelivery"),
         C::KeepDraftFile { .. } => metadata.nodes_only("upload a file with UploadAttachment"),
+        C::RecordSentFiles { .. } => {
+            node_only_metadata(level::CONTACT_FILES, "only the leader writes this")
+        }
         C::DeleteInbox { inbox } => centre_wide_metadata("inbox delete", since, &[Role::Admin])
             .with_subject(Subject::Other(inbox.as_str())),
         C::Release { contact, .. } => {

@@ -15,7 +15,8 @@
 //! - A conversation waits until an agent takes it. A chat tracks its visitor's presence, and uses an
 //!   outbox only for replies to a visitor who has left (`visitor_mail`).
 //! - No timer closes unread messages (`unread`), a failed reply returns to an agent (`returns`), and
-//!   a notice without a conversation is kept for supervisors (`set_aside`).
+//!   a notice without a conversation is kept for supervisors (`set_aside`). A messenger's message
+//!   outlasts its queue (`rerouting`).
 //! - Between its contacts, a thread is pending or closed (`inactive`, `pending`). Agents can take
 //!   such a thread, or a waiting one, without an offer (`picking`).
 
@@ -49,6 +50,7 @@ mod recipients;
 mod record_kind;
 pub(crate) mod rejections;
 mod reopening;
+mod rerouting;
 mod restored;
 mod returns;
 #[cfg(test)]

@@ -5,12 +5,15 @@
 
 use super::messages::NewMessage;
 use super::{InactiveThread, MessageContent, ThreadClock, limits};
+use crate::agent::{Agent, Presence};
 use crate::apply::Outcome;
 use crate::channel::Channel;
 use crate::codec::stored::{malformed, stored_messages};
 use crate::config::{Calendar, limit};
-use crate::contact::Stage;
+use crate::contact::{Contact, Stage};
+use crate::event::NotReadyReason;
 use crate::ids::{ContactId, OfferToken, PrincipalId};
+use crate::level;
 use crate::limits::CONTACTS_MAX;
 use crate::rejection::Rejection;
 use crate::reply::Reply;
@@ -67,6 +70,22 @@ impl Centre {
             .due_by(self.now().plus(RETRY_DELAY))
             .filter(|it| it.parking.is_some_and(|parking| parking.until < it.deadline))
             .count()
+    }
+
+    /// Returns whether `contact` has returned from parking, and its owner `agent` is at work, if only
+    /// on a break. An agent who has missed an offer may have left.
+    pub(crate) fn is_owner_at_work(&self, contact: &Contact, agent: &Agent) -> bool {
+        let medium = contact.channel.medium();
+        let is_staffed = |site| self.sites.get(site).is_staffed(self.feature_level);
+        self.supports_level(level::WAITING_MESSAGES)
+            && self.conversation(&contact.id).is_some_and(|conversation| {
+                conversation.parked_until.is_some()
+                    && conversation.owner.as_ref() == Some(agent.id())
+            })
+            && agent.live_session().is_some_and(|session| is_staffed(session.site))
+            && agent.presence != Presence::NotReady(NotReadyReason::Rona)
+            && agent.media_when_ready().contains(medium)
+            && !agent.closed_media.contains(medium)
     }
 
     pub(super) fn park(

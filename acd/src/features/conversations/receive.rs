@@ -64,6 +64,9 @@ impl Centre {
             }
             inbound.content = inbound.content.marked_as_blocked()?;
         }
+        let route = inbound.route.as_deref_mut();
+        let named_queue =
+            route.and_then(|route| self.apply_fallback_queue(principal, &inbound.inbox, route));
         let key = self.inbound_key(&inbound.thread, &inbound.id);
         let destination = self.find_destination(principal, &inbound, key)?;
 
@@ -74,6 +77,11 @@ impl Centre {
         if let Some(progress) = progress {
             used.cursor = Some(progress.cursor);
             used.is_mailbox |= is_mail && used.owner.is_none();
+        }
+        if let Destination::New { .. } = destination
+            && let Some((named, route)) = named_queue.zip(route.as_ref())
+        {
+            used.record_routing(named, &route.queue);
         }
         let is_notice = route.is_none() || self.is_marked_as_notice(&content);
         let (slots, acknowledgement) = match destination {

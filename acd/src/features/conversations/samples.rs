@@ -11,6 +11,7 @@ use crate::channel::Channel;
 use crate::command::Command;
 use crate::config::Priority;
 use crate::ids::{AgentId, ContactId, InboxId, OfferToken, QueueId, ThreadKey};
+use crate::record::ContactFile;
 use crate::text::{Attributes, Label};
 use crate::time::LogTime;
 
@@ -21,6 +22,8 @@ pub(super) fn commands() -> Vec<Command> {
     let label = || Label::new("42").unwrap();
     let content = || MessageContent::plain("Добрий день").unwrap();
     let token = OfferToken(18);
+    let (asset, about) = (Asset { id: AssetId([7; 32]), bytes: 9 }, Attributes::default());
+    let file = ContactFile { contact: contact(), asset, about, is_voicemail: false };
     let route = ConversationRoute {
         queue: QueueId::new("mail").unwrap(),
         channel: Channel::Email,
@@ -52,7 +55,8 @@ pub(super) fn commands() -> Vec<Command> {
         C::DecideImport { inbox: inbox(), accept: true },
         C::Unblock { contact: contact() },
         C::UnlinkCustomer { contact: contact() },
-        C::KeepDraftFile { contact: contact(), asset: Asset { id: AssetId([7; 32]), bytes: 9 } },
+        C::KeepDraftFile { contact: contact(), asset },
+        C::RecordSentFiles { files: vec![file], erasure: 7, is_last: true },
     ];
     for full in [false, true] {
         commands.extend([

@@ -230,6 +230,19 @@ impl Centre {
         self.close_conversations(&contacts)
     }
 
+    /// Narrows the blocks of feature level 6, which cover every author of a sender such as a web form,
+    /// to one author: the one of the block's thread if the state still has it, or else the sender.
+    pub(crate) fn narrow_blocks(&mut self) {
+        for block in self.features.conversations.blocked.remove_where(|it| it.sender.is_none()) {
+            let route = self.inactive_contact(&block.contact).map(|thread| &thread.route);
+            let author =
+                route.and_then(|it| Label::new(&customer(it.channel, &it.attributes)?).ok());
+            let (sender, customer) =
+                (Some(block.customer.clone()), author.unwrap_or_else(|| block.customer.clone()));
+            self.features.conversations.blocked.insert(BlockedSender { customer, sender, ..block });
+        }
+    }
+
     pub(super) fn unblock_sender(&mut self, contact: &ContactId) -> Outcome {
         let removed = self.features.conversations.blocked.remove(contact.as_str());
         removed

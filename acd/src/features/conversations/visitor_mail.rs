@@ -13,6 +13,7 @@ use super::{
     MessageContent, OutboxEntry, ReturnRoute, is_email_address, limits,
 };
 use crate::channel::Channel;
+use crate::collections::digest::Digest;
 use crate::contact::Contact;
 use crate::event::OfferEnd;
 use crate::ids::{ContactId, InboxId};
@@ -41,17 +42,14 @@ struct VisitorMail {
 }
 
 /// Returns the keys of the mailbox's receipts that count the mails to `address` on the day of `now`.
-/// The keys hold only 16 bits of a hash, so they do not identify an erased customer.
-fn quota_keys(address: &str, now: LogTime) -> impl Iterator<Item = u128> {
-    let (user, domain) = address.split_once('@').unwrap_or((address, ""));
+fn quota_keys(address: &str, now: LogTime) -> impl Iterator<Item = u128> + use<> {
+    let address = address.to_ascii_lowercase();
+    let (user, domain) = address.split_once('@').unwrap_or((&address, ""));
     // Subaddresses and dots reach the same person at common providers.
-    let user = user.bytes().take_while(|byte| *byte != b'+').filter(|byte| *byte != b'.');
-    let fnv1a = user.chain(domain.bytes()).fold(0x811c_9dc5_u32, |hash, byte| {
-        (hash ^ u32::from(byte.to_ascii_lowercase())).wrapping_mul(0x0100_0193)
-    });
+    let user = user.split_once('+').map_or(user, |(user, _)| user).replace('.', "");
     let day = now.0 / Millis::days(1).0;
-    let prefix = (u128::from(day) << 24) | (u128::from(fnv1a >> 16) << 8);
-    (0..limits::VISITOR_MAILS_PER_DAY_MAX).map(move |number| prefix | u128::from(number))
+    let first = Digest::default().str("visitor mail").str(&user).str(domain).u64(day).finish();
+    (0..limits::VISITOR_MAILS_PER_DAY_MAX).map(move |number| first ^ u128::from(number))
 }
 
 impl Centre {

@@ -63,22 +63,18 @@ impl Centre {
         self.emit_deleted(ObjectKind::Webhook, id.as_str())
     }
 
-    /// Moves a webhook's cursor back to its first rejected event. Ends the lease, so that its holder
-    /// cannot overwrite the cursor.
+    /// Marks a webhook's rejected events for a replay. Ends the lease, so that its holder cannot
+    /// overwrite the marks.
     pub(super) fn replay_webhook(&mut self, id: &WebhookId) -> Outcome {
         let existing = self.features.webhooks.by_id.get_mut(id);
         let existing = existing.ok_or_else(|| unknown_object("webhook", id.as_str()))?;
         let progress = &mut existing.progress;
-        let Some(first) = progress.rejected else {
+        if progress.rejected.is_empty() {
             return Err(unknown_object("rejected events of webhook", id.as_str()));
-        };
-        // An earlier event may still be undelivered.
-        if first.epoch != progress.epoch || first.index < progress.index {
-            (progress.epoch, progress.index, progress.upto) =
-                (first.epoch, first.index, first.from);
         }
+        progress.rejected.iter_mut().for_each(|events| events.is_replaying = true);
         progress.missed = progress.lost();
-        (progress.rejected, progress.gone, existing.sender) = (None, false, None);
+        (progress.gone, existing.sender) = (false, None);
         Ok(Reply::Done)
     }
 
@@ -107,9 +103,9 @@ impl Centre {
                 return Err(unknown_object("sender", sender.as_str()));
             }
         }
-        if let Some(progress) = progress {
-            let rejected = progress.rejected.filter(|_| can_replay);
-            existing.progress = WebhookProgress { rejected, ..progress };
+        if let Some(mut progress) = progress {
+            progress.rejected.truncate(if can_replay { limits::WEBHOOK_REJECTIONS_MAX } else { 0 });
+            existing.progress = progress;
         }
         existing.sender = Some(sender);
         existing.reserved = now.plus(limits::WEBHOOK_RESERVED_FOR);

@@ -18,7 +18,7 @@ stored_messages! {
     WebhookProgress {
         epoch, index, waiting, failure, gone, tested, test_failure, missed, rejected; upto as upto_ms
     }
-    RejectedEvents { epoch, index; from as from_ms, to as to_ms }
+    RejectedEvents { epoch, index, id, is_replaying; from as from_ms, to as to_ms }
     MissedEvents { ; from as from_ms, to as to_ms, told as told_ms }
 }
 

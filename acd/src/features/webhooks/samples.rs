@@ -13,7 +13,9 @@ use crate::webhook::{MissedEvents, RejectedEvents, WebhookConfig, WebhookProgres
 pub(super) fn commands() -> Vec<ConfigCommand> {
     use ConfigCommand as C;
 
-    let rejected = Some(RejectedEvents { epoch: 1, index: 4_200, from: TIMESTAMP, to: TIMESTAMP });
+    let (from, to, id) = (TIMESTAMP, TIMESTAMP, Some(label()));
+    let rejected =
+        vec![RejectedEvents { epoch: 1, index: 4_200, from, to, id, is_replaying: true }];
     let mut samples = vec![
         C::ReplayWebhook { webhook: webhook(false).id },
         C::ReportWebhook {
@@ -65,6 +67,6 @@ fn webhook_progress() -> WebhookProgress {
         tested: Revision(2),
         test_failure: Some(label()),
         missed: Some(MissedEvents { from: TIMESTAMP, to: TIMESTAMP, told: Some(TIMESTAMP) }),
-        rejected: None,
+        rejected: Vec::new(),
     }
 }

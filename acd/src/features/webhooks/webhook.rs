@@ -70,8 +70,9 @@ impl Webhook {
             });
         });
         // Absence adds nothing, so that the hash equals that of feature level 6.
-        if let Some(RejectedEvents { epoch, index, from, to }) = *rejected {
-            out.u64(epoch).u64(index).u64(from.0).u64(to.0);
+        for RejectedEvents { epoch, index, from, to, id, is_replaying } in rejected {
+            out.u64(*epoch).u64(*index).u64(from.0).u64(to.0).u8(u8::from(*is_replaying));
+            out.str(id.as_ref().map_or("", Label::as_str));
         }
         out.u64(revision.0).u64(reserved.0).finish()
     }

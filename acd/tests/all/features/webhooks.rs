@@ -55,16 +55,19 @@ fn lease_is_exclusive_and_successor_resumes_at_cursor() {
 }
 
 #[test]
-fn replay_resumes_at_the_first_rejected_event_and_fences_the_sender() {
-    let (from, to) = (LogTime(5), LogTime(7));
-    let rejected = Some(acd::webhook::RejectedEvents { epoch: 1, index: 20, from, to });
-    let missed = Some(acd::webhook::MissedEvents { from, to, told: None });
+fn replay_marks_the_rejected_events_and_fences_the_sender() {
+    let event = |at, is_replaying| {
+        let (from, to, id) = (LogTime(at), LogTime(at), Some(label("msg")));
+        acd::webhook::RejectedEvents { epoch: 1, index: 20, from, to, id, is_replaying }
+    };
+    let missed_until = |to| acd::webhook::MissedEvents { from: LogTime(5), to, told: None };
     let replay = || ConfigCommand::ReplayWebhook { webhook: webhook("crm").id };
-    let skipped = |level, index| {
+    let skipped = |level, missed| {
+        let (rejected, missed) = (vec![event(5, false), event(7, false)], Some(missed));
         let mut s = Scene::at_level(level);
         s.apply_ok("olena", put(webhook("crm")));
         s.apply_ok("desk", report("web-kyiv 1", None));
-        let progress = WebhookProgress { epoch: 1, index, rejected, missed, ..Default::default() };
+        let progress = WebhookProgress { index: 50, rejected, missed, ..Default::default() };
         let (webhook, sender) = (webhook("crm").id, label("web-kyiv 1"));
         s.apply_ok(
             "desk",
@@ -72,16 +75,21 @@ fn replay_resumes_at_the_first_rejected_event_and_fences_the_sender() {
         );
         s
     };
-    for (cursor, resumed) in [(50, 20), (10, 10)] {
-        let mut s = skipped(acd::level::LATEST, cursor);
-        assert_eq!(crm(&s).progress.lost(), None);
+    for (missed, is_lost) in [(missed_until(LogTime(7)), false), (missed_until(LogTime(6)), true)] {
+        let mut s = skipped(acd::level::LATEST, missed);
+        assert_eq!(crm(&s).progress.lost().is_some(), is_lost);
         s.apply_ok("olena", replay());
         assert_eq!(s.refused("desk", report("web-kyiv 1", Some(51))).code(), "unknown");
         let progress = &crm(&s).progress;
-        assert_eq!((progress.index, progress.rejected, progress.missed), (resumed, None, None));
-        assert_eq!(s.refused("olena", replay()).code(), "unknown");
+        assert_eq!((progress.index, progress.missed.is_some()), (50, is_lost));
+        assert_eq!(progress.rejected, [event(5, true), event(7, true)]);
     }
-    assert_eq!(crm(&skipped(acd::level::RELIABLE_INTAKE - 1, 50)).progress.rejected, None);
+    let s = skipped(acd::level::RELIABLE_INTAKE - 1, missed_until(LogTime(7)));
+    assert_eq!(crm(&s).progress.rejected, []);
+
+    let mut s = Scene::new();
+    s.apply_ok("olena", put(webhook("crm")));
+    assert_eq!(s.refused("olena", replay()).code(), "unknown");
 }
 
 #[test]

@@ -103,6 +103,10 @@ unary_calls!(MessagesClient since 6;
     read get_screenshot(api::GetScreenshotRequest, ATTACHMENT_BYTES_MAX) -> api::AttachmentContent;
 );
 
+unary_calls!(MessagesClient since 7;
+    read find_closed(api::ConversationIds, 0) -> api::ConversationIds;
+);
+
 impl Fresh for api::ListConversationsResponse {
     fn freshness(&self) -> Option<&api::Freshness> {
         self.freshness.as_ref()

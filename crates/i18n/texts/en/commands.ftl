@@ -137,5 +137,5 @@ webhook-test-not-run-remedy = run a gateway with an [http] section, and grant it
 webhook-test-passed = { $webhook } accepted the test event
 webhook-rejected = rejected events await a replay
 webhook-replay-confirm = Replay the events?
-webhook-replay-effect = all events since the first rejected one are sent again with their original ids, before new events
+webhook-replay-effect = the rejected events are sent once more, with their original ids
 webhook-replay-plan = replay the events of webhook { $webhook }

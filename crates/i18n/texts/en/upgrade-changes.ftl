@@ -12,9 +12,12 @@ upgrade-change-join-tokens = Deleting a site revokes its join tokens, and a new 
 upgrade-change-call-privacy = A recording's pause applies to the next agent, a mute lasts through a hold, and keypad digits are not stored.
 upgrade-change-channel-targets = The service-level threshold becomes 24 hours for e-mail, and 4 hours for messages and voicemail. Queues without calls and chats keep a threshold that you changed.
 upgrade-change-contact-files = Voicemails, screenshots and agents' files are kept as long as their contact's record, and the handling timeout requeues a voicemail.
+upgrade-change-recordings = If a queue records calls, the cluster keeps new recordings at two sites: unencrypted in a node's data directory, where no `recordings_dir` is set. `default_holder = false` in node.toml exempts a node. Removing a node waits for the last copy.
 upgrade-change-rescue = Callers who were lost with their PBX are called back automatically, unless their site has rescue_after = "never".
 upgrade-change-island-mode = If no site has island mode, it is enabled at the sites of `quorumcall serve`.
 upgrade-change-lookups = CRM lookups are signed.
 upgrade-change-agents-work = Script answers are accepted for five minutes after wrap-up, and an erasure keeps the attachments of drafts to other customers.
-upgrade-change-waiting-chats = A chat waits for an agent even if its visitor leaves or wait_max expires, and replies are e-mailed to a visitor who left an address. A parked conversation waits up to 8 hours for its busy owner.
-upgrade-change-blocks = A new block of a web form's mail applies only to its author. Existing blocks still cover the whole sender.
+upgrade-change-waiting-chats = A chat waits for an agent even if its visitor leaves or wait_max expires, and replies are e-mailed to a visitor who left an address. A parked conversation waits up to 8 hours for an owner who is at work.
+upgrade-change-blocks = A block of a web form's mail applies only to its author. An existing block whose author is no longer known covers only mail that the sender wrote.
+upgrade-change-fallback-queue = A messenger's message goes to another queue if its own is missing or does not take messages.
+upgrade-change-erased-list = `customer erased` and `customer erase --erased` encrypt the list with the recovery key, unless you add --clear-text.

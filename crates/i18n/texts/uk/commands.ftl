@@ -137,5 +137,5 @@ webhook-test-not-run-remedy = запустіть шлюз із розділом 
 webhook-test-passed = { $webhook } прийняв тестову подію
 webhook-rejected = відхилені події чекають повторного надсилання
 webhook-replay-confirm = Надіслати події повторно?
-webhook-replay-effect = усі події від першої відхиленої буде надіслано знову з тими самими ідентифікаторами, перед новими
+webhook-replay-effect = відхилені події буде надіслано ще раз із тими самими ідентифікаторами
 webhook-replay-plan = повторно надіслати події вебхука { $webhook }

@@ -1,4 +1,4 @@
-//! Alarms for mail and events that wait for an administrator.
+//! Alarms for messages and events that need an administrator.
 
 use std::collections::BTreeMap;
 
@@ -12,10 +12,15 @@ pub(super) fn evaluate(centre: &Centre) -> BTreeMap<AlarmId, WantedAlarm> {
         .inboxes()
         .filter(|it| it.awaits_import_decision())
         .map(|it| (format!("inbox-import-offered:{}", it.id), alarm::inbox_import_offered(&it.id)));
-    let webhooks = centre.webhooks().filter(|it| it.progress.rejected.is_some()).map(|it| {
+    let rerouted = centre.inboxes().filter_map(|it| {
+        let text = alarm::inbox_rerouted(&it.id, centre.rejected_queue(it)?);
+        Some((format!("inbox-rerouted:{}", it.id), text))
+    });
+    let webhooks = centre.webhooks().filter(|it| !it.progress.rejected.is_empty()).map(|it| {
         (format!("webhook-rejected:{}", it.config.id), alarm::webhook_rejected(&it.config.id))
     });
     imports
+        .chain(rerouted)
         .chain(webhooks)
         .filter_map(|(id, text)| Some((AlarmId::new(&id).ok()?, WantedAlarm::new(text, false)?)))
         .collect()

@@ -1,6 +1,7 @@
 //! Network tests of the API for ingresses, desktops and operators, against three in-process nodes.
 
 mod access_matrix;
+mod automatic_backups;
 mod backups;
 mod call_consent;
 mod centre;
@@ -29,5 +30,6 @@ mod recordings;
 mod reports;
 mod rolling;
 mod scopes;
+mod sent_files;
 mod watches;
 mod workspace;

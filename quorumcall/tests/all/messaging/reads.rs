@@ -86,7 +86,7 @@ pub(super) fn texts(messages: &[api::RecordedMessage]) -> Vec<&str> {
 }
 
 /// Returns a contact's messages, or none if the caller may not see the contact.
-pub(super) async fn transcript(client: &Client, contact: &ContactId) -> Vec<api::RecordedMessage> {
+pub(crate) async fn transcript(client: &Client, contact: &ContactId) -> Vec<api::RecordedMessage> {
     let contact = contact.to_string();
     let request = api::ListMessagesRequest { contact, linearizable: true, ..Default::default() };
     match client.ask(request).await {
@@ -165,7 +165,7 @@ async fn check_reads(cluster: &LocalCluster, operator: &Operator) {
 
     // A backup moves the records so far into a segment; later ones are only in memory.
     let backup = cluster.dir().join("backup.qc").display().to_string();
-    operator.run_ok(&["snapshot", "save", &backup, "--without-authority"]);
+    operator.run_ok(&["snapshot", "save", &backup, "--without-authority", "--clear-text"]);
     receive(&gateway, "web", "petro", "Another invoice").await;
     let mail = receive(&gateway, "mail", "olena", "The invoice again").await;
     let thread = gateway.ask(chat_of("petro")).await.unwrap().messages;

@@ -4,8 +4,8 @@ import {called, namesOf} from '../../../names.js'
 import {sendRest} from '../../../notes.js'
 import {act, begin, isFirst, sit} from '../../../seat.js'
 import {announce} from '../../components/toast.js'
-import {get} from '../../core/api.js'
-import {Draft, expireDrafts, isDraftKey} from '../../core/drafts.js'
+import {get, post} from '../../core/api.js'
+import {Draft, expireDrafts, isDraftKey, removeClosedDrafts} from '../../core/drafts.js'
 import {isolate} from '../../core/format.js'
 import {t} from '../../core/i18n.js'
 import {describeKeys} from '../../core/shortcuts.js'
@@ -18,6 +18,7 @@ import {AgentPhone} from './phone.js'
 import {notify, requestNotifications, ring, stopRinging} from './ring.js'
 
 const RETRY_MS = 1_000
+const DRAFT_CHECK_INTERVAL_MS = 30_000
 const SELECTION_KEY = 'quorumcall.selection'
 
 /** @param {{contact: string, token: number}} contact @param {string} notes */
@@ -46,6 +47,8 @@ export class Workspace {
   #busy = new Set()
   #isRenderDue = false
   #hasSentLeftovers = false
+  /** Settles when the conversations that have left no longer need their drafts. @type {Promise<unknown>} */
+  #discards = Promise.resolve()
   /** The contact to select once the session has it. */
   #awaited = ''
 
@@ -56,6 +59,8 @@ export class Workspace {
     keepFor(agent)
     // Tabs share their drafts, and each must show what it would send.
     addEventListener('storage', ({key}) => isDraftKey(key) && this.invalidate(), {signal})
+    const timer = setInterval(() => this.#removeClosedDrafts(), DRAFT_CHECK_INTERVAL_MS)
+    signal.addEventListener('abort', () => clearInterval(timer))
     /** Settles when the code lists have loaded. */
     this.choicesLoaded = this.#loadChoices()
   }
@@ -206,16 +211,18 @@ export class Workspace {
     const gone = before.filter(interaction => !this.interactions.includes(interaction))
     for (const interaction of gone) {
       interaction.close()
-      // A contact that was requeued during a disconnection may return, so its draft stays until it expires.
+      // A contact that was requeued during a disconnection may return, so its draft stays until it closes.
       const isOfferedAgain = contacts.some(({contact}) => contact === interaction.contact.contact)
       if (!isSameSession || isOfferedAgain || interaction.isOffered) continue
-      if (interaction.conversation) interaction.conversation.discardDraft()
+      if (interaction.conversation)
+        this.#discards = Promise.allSettled([this.#discards, interaction.conversation.discardDraft()])
       else new Draft(this.agent, interaction.contact.contact).remove()
     }
     this.selectTaken(this.#awaited)
     if (!this.selected?.isActive) this.#replaceSelection(contacts)
     if (session.state && (gone.length || !this.#hasSentLeftovers)) {
       expireDrafts(contacts.map(({contact}) => new Draft(this.agent, contact)))
+      this.#removeClosedDrafts()
       const unsent = forgetOthers(contacts)
       // A reload interrupted these notes, and their contacts have closed since.
       if (!this.#hasSentLeftovers && isFirst()) sendRest(unsent, sendNotes)
@@ -225,6 +232,15 @@ export class Workspace {
     if (!offers.length) stopRinging()
     for (const offer of offers) if (!before.includes(offer)) this.#onOffer(offer)
     this.invalidate()
+  }
+
+  async #removeClosedDrafts() {
+    await this.#discards
+    const inUse = this.interactions.map(({contact}) => contact.contact)
+    const findClosed = async (/** @type {string[]} */ contacts) =>
+      (await post('/seat/conversations/closed', {contacts})).contacts
+    // After a failure, the drafts stay until the next check.
+    if (this.session.state) await removeClosedDrafts(inUse, findClosed).catch(() => {})
   }
 
   /** Restores the selection after a reload, or else selects the most urgent contact. @param {import('./model.js').Contact[]} contacts */

@@ -86,6 +86,25 @@ fn finalisation_records_the_files_of_undelivered_replies() {
 }
 
 #[test]
+fn earlier_files_are_recorded_unless_an_erasure_intervenes() {
+    let (mut s, id) = answered_at(level::CONTACT_FILES - 1, Channel::Email);
+    s.apply_ok("olena", ClusterCommand::RaiseVersion { to: level::CONTACT_FILES });
+    let (contact, about) = (contact(&id), Attributes::default());
+    let file = acd::record::ContactFile { contact, asset: asset(1), about, is_voicemail: false };
+    let before = s.centre.erasures().latest_index();
+    erase_customer(&mut s);
+    let after = s.centre.erasures().latest_index();
+    for (erasure, is_last, expected) in
+        [(before, true, (0, true)), (after, false, (1, true)), (after, true, (2, false))]
+    {
+        s.apply_ok("node-1", C::RecordSentFiles { files: vec![file.clone()], erasure, is_last });
+        let files = s.records.iter().filter(|it| matches!(it, Record::File(_))).count();
+        reload(&mut s);
+        assert_eq!((files, s.centre.has_unrecorded_files()), expected);
+    }
+}
+
+#[test]
 fn reply_and_attachment_outlive_the_contact_until_delivery() {
     let (mut s, id) = answered(Channel::Email);
     let with_file = |asset| {

@@ -7,6 +7,7 @@ mod messages;
 mod partitions;
 mod pending;
 mod picking;
+mod rerouting;
 mod restores;
 mod returns;
 mod routing;

@@ -2,6 +2,7 @@
 
 use acd::command::{Command, ConfigCommand};
 use acd::config::{Calendar, Interval};
+use acd::features::conversations::limits::ASSIGNED_WAIT_MAX;
 use acd::ids::CalendarId;
 use proto::stored::v1;
 
@@ -31,6 +32,44 @@ fn answer_goes_to_the_queue_while_the_owner_is_away() {
     s.add_ready_agent("boris", "lviv", &[("support", 1)]);
     let (next, _) = post(&mut s, receive(Channel::Email, "t", "again"));
     assert_eq!((s.with(&next).as_deref(), s.centre.pending_count()), (Some("boris"), 0));
+}
+
+#[test]
+fn answer_waits_for_an_owner_on_a_break() {
+    type Action = fn(&mut Scene);
+    let endings: [(Action, &str); 3] = [
+        (|s| s.set_ready("anna"), "anna"),
+        (|s| s.log_out("anna"), "boris"),
+        (|s| s.advance(Millis(ASSIGNED_WAIT_MAX.0 - Millis::minutes(30).0)), "boris"),
+    ];
+    for (end_break, expected) in endings {
+        let (mut s, _) = parked();
+        s.not_ready("anna", "lunch");
+        s.add_ready_agent("boris", "lviv", &[("support", 1)]);
+        let (next, _) = post(&mut s, receive(Channel::Email, "t", "again"));
+        s.advance(Millis::minutes(30));
+        reload(&mut s);
+        assert_eq!(s.state(&next), "queued");
+        end_break(&mut s);
+        assert_eq!(s.offered_to(&next), [expected]);
+    }
+}
+
+#[test]
+fn customers_threads_are_found_while_live_pending_and_closed() {
+    let (mut s, _) = parked();
+    s.advance(Millis::seconds(1));
+    let (closed, _) = post(&mut s, receive(Channel::Email, "closed", "hello"));
+    s.apply_ok("olena", C::Close { contacts: vec![contact(&closed)] });
+    s.advance(Millis::seconds(1));
+    post(&mut s, receive(Channel::Email, "live", "hello"));
+    post(&mut s, receive(Channel::Message, "messenger", "hello"));
+    let found = |inbox: &str, address: &str| {
+        let threads = s.centre.customer_threads(&InboxId::new(inbox).unwrap(), &[address.into()]);
+        Vec::from_iter(threads.into_iter().map(ThreadKey::as_str))
+    };
+    assert_eq!(found("help", CUSTOMER), ["live", "closed", "t"]);
+    assert!(found("sales", CUSTOMER).is_empty() && found("help", "other@example.com").is_empty());
 }
 
 #[test]

@@ -127,6 +127,33 @@ fn block_silences_a_shared_sender_only_on_request() {
 }
 
 #[test]
+fn finalisation_narrows_a_block_to_its_author() {
+    const FORM: &str = "form@shop.test";
+    let mails: [&[(&str, &str)]; 3] = [
+        &[("from", "spam@x.test"), ("sender", FORM)],
+        &[("from", CUSTOMER), ("sender", FORM)],
+        &[("from", "direct@x.test")],
+    ];
+    // After 30 days, the state has forgotten who wrote through the form.
+    for (days, expected) in [(1, [true, false, true]), (31, [false, false, true])] {
+        let to = acd::level::RELIABLE_INTAKE;
+        let mut s = scene_at(to - 1);
+        for index in [0, 2] {
+            let (id, _) = post(&mut s, mail_with(&format!("old{index}"), "spam", mails[index]));
+            s.apply_ok("olena", C::Block { contact: contact(&id), whole_sender: false });
+        }
+        s.advance(Millis::days(days));
+        s.apply_ok("olena", acd::command::ClusterCommand::RaiseVersion { to });
+        reload(&mut s);
+        let is_set_aside = [0, 1, 2].map(|index| {
+            let (id, _) = post(&mut s, mail_with(&format!("t{index}"), "hello", mails[index]));
+            s.centre.contact(&contact(&id)).is_none()
+        });
+        assert_eq!(is_set_aside, expected, "after {days} days");
+    }
+}
+
+#[test]
 fn another_writer_does_not_become_the_threads_customer() {
     let mut s = scene();
     let (id, _) = post(&mut s, receive(Channel::Email, "one", "hello"));

@@ -154,6 +154,12 @@ fn mails_to_one_address_are_limited_across_chats() {
     }
     assert_eq!(s.centre.outbox_len(), usize::from(VISITOR_MAILS_PER_DAY_MAX));
     assert!(!s.centre.is_reply_mailed(&contact(&chats[0])));
+
+    // This address has the same upper 16 bits of FNV-1a as the customer's.
+    s.complete(&chats[1]);
+    let other = accept_chat(&mut s, "3", "visitor160850@example.com");
+    s.advance(PRESENCE_DURATION);
+    assert!(s.centre.is_reply_mailed(&contact(&other)));
 }
 
 #[test]

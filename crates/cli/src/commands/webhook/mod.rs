@@ -42,7 +42,7 @@ pub enum WebhookVerb {
     List(ReadArgs),
     /// Remove a webhook.
     Remove(WebhookRemoveArgs),
-    /// Send a webhook's events again, from the first rejected one.
+    /// Send a webhook's rejected events again.
     Replay(WebhookReplayArgs),
     /// Send a test event to a webhook and wait for the response.
     Test(WebhookTestArgs),
@@ -140,7 +140,7 @@ impl WebhookRow {
             config: config.unwrap_or_default().into(),
             sender: sender.filter(|_| now_ms < reserved_ms),
             delivered_ms: progress.upto_ms,
-            rejected_since_ms: progress.rejected.map(|rejected| rejected.from_ms),
+            rejected_since_ms: progress.rejected.first().map(|rejected| rejected.from_ms),
             missed: missed
                 .map(|missed| MissedEventsRow { from_ms: missed.from_ms, to_ms: missed.to_ms }),
             now,

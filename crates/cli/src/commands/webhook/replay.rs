@@ -58,8 +58,8 @@ pub(super) fn run(
     WebhookReplayArgs { webhook, consent }: &WebhookReplayArgs,
     terminal: &mut dyn Terminal,
 ) -> Result<CommandOutput, Failure> {
-    let rejected = require(connection, webhook)?.progress.and_then(|it| it.rejected);
-    let rejected_since_ms = rejected.map(|it| it.from_ms);
+    let progress = require(connection, webhook)?.progress.unwrap_or_default();
+    let rejected_since_ms = progress.rejected.first().map(|it| it.from_ms);
     let plan = ReplayPlan { webhook: webhook.to_string(), rejected_since_ms };
     let command = ConfigCommand::ReplayWebhook { webhook: webhook.clone() }.into();
     let preview = Preview::request(connection, [&command]);

@@ -91,6 +91,11 @@ struct ReadMark {
     seq: u32,
 }
 
+#[derive(Deserialize)]
+struct DraftContacts {
+    contacts: Vec<String>,
+}
+
 pub(super) fn routes() -> Vec<Route> {
     vec![
         Route::post("/seat/contacts/{contact}/messages", Access::User, send)
@@ -102,6 +107,8 @@ pub(super) fn routes() -> Vec<Route> {
         Route::post("/seat/contacts/{contact}/park", Access::User, park).calls("Messages/Submit"),
         Route::post("/seat/contacts/{contact}/pick", Access::User, pick).calls("Messages/Submit"),
         Route::post("/seat/conversations", Access::User, start_mail).calls("Messages/Submit"),
+        Route::post("/seat/conversations/closed", Access::User, find_closed)
+            .calls("Messages/FindClosed"),
         Route::post("/seat/contacts/{contact}/typing", Access::User, report_typing)
             .calls("Messages/Submit"),
         Route::post("/seat/contacts/{contact}/read", Access::User, mark_read)
@@ -214,6 +221,15 @@ async fn start_mail(
         to: Label::new(mail.to.trim())?,
     };
     append(&context, command).await
+}
+
+/// Selects the contacts that have closed, whose drafts the browser then deletes.
+async fn find_closed(
+    context: RequestContext,
+    Json(DraftContacts { contacts }): Json<DraftContacts>,
+) -> Result<Response<Body>, Problem> {
+    let closed = context.query(api::ConversationIds { contacts }).await?;
+    Ok(ok(&json!({ "contacts": closed.contacts })))
 }
 
 async fn report_typing(

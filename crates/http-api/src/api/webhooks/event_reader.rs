@@ -4,11 +4,14 @@ use std::time::Duration;
 
 use client::ClientError;
 use client::watch::{Watch, WatchEntry};
+use futures::StreamExt;
+use futures::stream::{self, BoxStream};
 use proto::api::v1 as api;
 use proto::api::v1::watch_request::Kind;
 use proto::api::v1::watch_response::OfferedContact;
 use proto::stored::v1 as stored;
 use tokio::sync::mpsc;
+use tokio::task::JoinSet;
 use tokio::time::{sleep, timeout};
 
 use super::lanes::{CustomerData, PendingEvent};
@@ -22,6 +25,12 @@ use crate::cluster::watch_source::{WatchAttempt, WatchSource};
 const SEND_TIMEOUT: Duration = Duration::from_secs(1);
 /// Delay before a webhook's event reader tries again to subscribe to the cluster's events.
 const RETRY_DELAY: Duration = Duration::from_millis(500);
+
+/// Capacity, in log entries, of the channel from a webhook's event reader to its delivery task.
+const READ_CHANNEL_CAPACITY: usize = 64;
+
+/// Opens a stream of a webhook's events after a log position.
+pub(super) type OpenEvents = Box<dyn Fn(api::Token) -> BoxStream<'static, EntryEvents> + Send>;
 
 /// A webhook's events from one cluster log entry. The event reader passes them to the delivery
 /// task.
@@ -51,6 +60,17 @@ impl Reader {
         // Cluster events occur even at night, and keep the cursor moving.
         source.kinds.push(Kind::Cluster);
         Self { source, filter }
+    }
+
+    /// Reads the events after the log position `after` in a task, until the stream is dropped.
+    pub fn spawn(self, after: api::Token) -> BoxStream<'static, EntryEvents> {
+        let (sender, entries) = mpsc::channel(READ_CHANNEL_CAPACITY);
+        let mut task = JoinSet::new();
+        task.spawn(self.run(after, sender));
+        let entries = stream::unfold((entries, task), |(mut entries, task)| async move {
+            Some((entries.recv().await?, (entries, task)))
+        });
+        entries.boxed()
     }
 
     /// Reads a webhook's events from the cluster, starting after the log position `after`. Sends

@@ -183,12 +183,8 @@ impl Lanes {
 
     /// Returns the oldest undelivered event.
     pub fn oldest(&self) -> Option<&PendingEvent> {
-        self.oldest_of(self.order.first_key_value()?.1)
-    }
-
-    /// Returns the oldest undelivered event of the contact or agent `subject`.
-    pub fn oldest_of(&self, subject: &str) -> Option<&PendingEvent> {
-        self.lanes.get(subject)?.events.front().map(|(_, letter)| letter)
+        let lane = self.lanes.get(self.order.first_key_value()?.1)?;
+        lane.events.front().map(|(_, letter)| letter)
     }
 
     pub fn is_down(&self) -> bool {
@@ -251,8 +247,8 @@ impl Lanes {
 
     /// Records a failed webhook delivery for `subject` (a contact or agent id), and schedules a
     /// retry. An event that has failed too often is dropped as a poison message instead. Returns
-    /// the timestamp of the dropped event, if any.
-    pub fn refused(&mut self, subject: &str, now: Instant) -> Option<u64> {
+    /// the dropped event, if any.
+    pub fn refused(&mut self, subject: &str, now: Instant) -> Option<PendingEvent> {
         self.in_flight = self.in_flight.saturating_sub(1);
         self.rejected_at = Some(now);
         if !self.is_down() && !self.rejected.iter().any(|rejected| rejected == subject) {
@@ -276,9 +272,9 @@ impl Lanes {
         {
             return None;
         }
-        let stamp_ms = lane.events.front()?.1.stamp_ms;
+        let dropped = lane.events.front()?.1.clone();
         self.drop_first(subject);
-        Some(stamp_ms)
+        Some(dropped)
     }
 
     /// Drops the queued webhook events with a timestamp before `before_ms`. Events in flight are
@@ -414,7 +410,7 @@ mod tests {
             lanes.push(pending_event(3, "b1"));
             assert_eq!(sent(&mut lanes, now), ["a1", "b1"]);
             lanes.on_accepted("b");
-            let given_up = (round == POISON_REJECTIONS_MAX).then_some(1_000);
+            let given_up = (round == POISON_REJECTIONS_MAX).then(|| pending_event(1, "a1"));
             assert_eq!(lanes.refused("a", now), given_up);
             now += BACKOFF.max;
         }

@@ -10,11 +10,14 @@
 //! stops, another gateway resumes from the last report. Later events are then sent again with the
 //! same ids.
 
+mod backlog;
 mod delivery;
 mod event_reader;
 mod lanes;
+mod poster;
 mod receiver;
 mod registry;
+mod replay;
 #[cfg(test)]
 mod tests;
 
@@ -29,7 +32,7 @@ use prost::Message;
 use proto::api::v1 as api;
 use proto::stored::v1 as stored;
 use proto::stored::v1::config_command::{Command, ReportWebhook};
-use tokio::sync::{mpsc, watch};
+use tokio::sync::watch;
 use tokio::task::{AbortHandle, JoinSet};
 use tokio::time::{Instant, sleep, timeout, timeout_at};
 use upstream::outbound::OutboundClient;
@@ -56,8 +59,6 @@ const REPORT_INTERVAL: Duration = Duration::from_secs(1);
 /// reporting delivery progress to the cluster, even if nothing has changed. A lease lasts several
 /// of these intervals.
 const RENEW_INTERVAL: Duration = Duration::from_secs(5);
-/// Capacity, in log entries, of the channel from a webhook's event reader to its delivery task.
-const READ_CHANNEL_CAPACITY: usize = 64;
 
 /// Acquires leases on webhooks for this gateway and delivers their events.
 struct WebhookSender {
@@ -141,7 +142,7 @@ impl WebhookSender {
         for (id, webhook) in webhooks {
             let is_ours = webhook.sender.as_ref().is_none_or(|sender| *sender == self.name);
             let is_free = is_ours || webhook.reserved_ms <= now_ms;
-            let is_gone = webhook.progress.is_some_and(|progress| progress.gone);
+            let is_gone = webhook.progress.as_ref().is_some_and(|progress| progress.gone);
             if is_free && !is_gone && !leased.contains_key(&id) {
                 let (sender, webhook_id) = (self.clone(), id.clone());
                 let task = tasks.spawn(async move { sender.hold_lease(&webhook_id).await });
@@ -195,14 +196,13 @@ impl WebhookSender {
                 return pending().await;
             }
         };
-        let stored::WebhookProgress { epoch, index, .. } = *published.borrow();
-        let source = WatchSource { nodes: self.nodes.clone(), owner: None, kinds: Vec::new() };
-        let reader = Reader::new(source, config);
-        let delivery =
-            Delivery::new(self.nodes.clone(), receiver, &webhook, Backoff::default(), published);
-        let (reads, read) = mpsc::channel(READ_CHANNEL_CAPACITY);
-        let reading = reader.run(api::Token { epoch, index }, reads);
-        tokio::join!(reading, delivery.run(read));
+        let (nodes, config) = (self.nodes.clone(), config.clone());
+        let open_events = Box::new(move |after| {
+            let source = WatchSource { nodes: nodes.clone(), owner: None, kinds: Vec::new() };
+            Reader::new(source, &config).spawn(after)
+        });
+        let (nodes, backoff) = (self.nodes.clone(), Backoff::default());
+        Delivery::new(nodes, receiver, &webhook, open_events, backoff, published).run().await;
     }
 
     /// Reports a webhook's delivery progress to the cluster periodically, which renews this

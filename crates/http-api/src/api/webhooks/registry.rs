@@ -176,7 +176,7 @@ pub(crate) fn routes() -> Vec<Route> {
             .with_header(Header::IDEMPOTENCY_KEY)
             .with_docs(
                 "replayWebhook",
-                "Send a webhook's events again, from the first rejected one",
+                "Send a webhook's rejected events again",
                 "Requires the admin role. Recorded in the audit log.",
             )
             .with_body::<WebhookReplay>()
@@ -329,7 +329,7 @@ fn webhook_view(webhook: &stored::Webhook, now_ms: u64) -> Webhook {
         tested,
         test_failure: progress.test_failure.filter(|_| tested),
         missed: progress.missed.map(Missed::from),
-        rejected_since: progress.rejected.and_then(|it| format_time(it.from_ms)),
+        rejected_since: progress.rejected.first().and_then(|it| format_time(it.from_ms)),
         now: webhook.into(),
     }
 }

@@ -4,6 +4,7 @@ use std::convert::Infallible;
 use std::net::{Ipv4Addr, SocketAddr};
 use std::time::UNIX_EPOCH;
 
+use futures::{StreamExt, stream};
 use http_body_util::{BodyExt, Empty};
 use hyper::body::{Bytes, Incoming};
 use hyper::header::LOCATION;
@@ -14,7 +15,7 @@ use hyper::{Request, Response, StatusCode};
 use hyper_util::rt::TokioIo;
 use serde_json::{Value, json};
 use tokio::net::{TcpListener, TcpSocket};
-use tokio::sync::oneshot;
+use tokio::sync::{mpsc, oneshot};
 use upstream::outbound::Secret;
 
 use super::event_reader::EntryEvents;
@@ -103,6 +104,8 @@ async fn handle_post(
 /// A test fixture that runs a webhook delivery task. The test supplies the events to deliver.
 struct Fixture {
     reads: mpsc::Sender<EntryEvents>,
+    /// The further streams that the task opens, each with the log index after which it starts.
+    opened: mpsc::UnboundedReceiver<(u64, mpsc::Sender<EntryEvents>)>,
     progress: watch::Receiver<stored::WebhookProgress>,
     services: ServiceRegistry,
     _delivery: JoinSet<()>,
@@ -129,6 +132,17 @@ impl Fixture {
         addresses: &[&str],
         tested: bool,
     ) -> Self {
+        let progress = stored::WebhookProgress { tested: u64::from(tested), ..Default::default() };
+        Self::resume(nodes, outbound, address, addresses, progress)
+    }
+
+    fn resume(
+        nodes: Arc<Nodes>,
+        outbound: Arc<OutboundClient>,
+        address: SocketAddr,
+        addresses: &[&str],
+        progress: stored::WebhookProgress,
+    ) -> Self {
         let webhook = stored::Webhook {
             config: Some(stored::WebhookConfig {
                 id: "crm".to_owned(),
@@ -138,22 +152,27 @@ impl Fixture {
             }),
             secret: SECRET.to_owned(),
             revision: 1,
-            progress: Some(stored::WebhookProgress {
-                epoch: 1,
-                upto_ms: 1_000,
-                tested: u64::from(tested),
-                ..Default::default()
-            }),
+            progress: Some(stored::WebhookProgress { epoch: 1, upto_ms: 1_000, ..progress }),
             ..Default::default()
         };
         let services = ServiceRegistry::default();
         let health = services.register(ServiceKind::Webhook, "crm");
         let receiver = WebhookReceiver::new(&webhook, outbound, health).expect("a receiver");
         let (reported, progress) = watch::channel(stored::WebhookProgress::default());
-        let (reads, read) = mpsc::channel(READ_CHANNEL_CAPACITY);
+        let (reads, read) = mpsc::channel(64);
+        let (opening, opened) = mpsc::unbounded_channel();
+        let first = std::cell::Cell::new(Some(read));
+        let open_events = Box::new(move |after: api::Token| {
+            let mut entries = first.take().unwrap_or_else(|| {
+                let (sender, entries) = mpsc::channel(64);
+                opening.send((after.index, sender)).expect("the test is running");
+                entries
+            });
+            stream::poll_fn(move |context| entries.poll_recv(context)).boxed()
+        });
         let mut tasks = JoinSet::new();
-        tasks.spawn(Delivery::new(nodes, receiver, &webhook, BACKOFF, reported).run(read));
-        Self { reads, progress, services, _delivery: tasks }
+        tasks.spawn(Delivery::new(nodes, receiver, &webhook, open_events, BACKOFF, reported).run());
+        Self { reads, opened, progress, services, _delivery: tasks }
     }
 
     #[track_caller]
@@ -387,8 +406,66 @@ async fn permanently_rejected_event_is_kept_for_replay_and_others_continue() {
         }
     }
     let progress = scene.wait_for_progress(|reported| reported.missed.is_some()).await;
-    let rejected = progress.rejected.expect("the event is kept");
-    assert_eq!((rejected.epoch, rejected.index), (1, 0), "a replay begins before the event");
+    let kept = progress.rejected.iter().map(|it| (it.epoch, it.index, it.id.as_deref()));
+    assert_eq!(Vec::from_iter(kept), [(1, 0, Some("a1"))], "a replay begins before the event");
+}
+
+/// Returns the log entry at `index`, whose time in milliseconds is also `index`.
+fn entry_at(index: u64, ids: &[&str], has_gap: bool) -> EntryEvents {
+    let events = ids.iter().map(|id| PendingEvent { stamp_ms: index, ..pending_event(index, id) });
+    let (token, events) = (api::Token { epoch: 1, index }, events.collect());
+    EntryEvents { token, stamp_ms: index, events, has_gap, erased_until_ms: None }
+}
+
+#[tokio::test]
+async fn replay_sends_only_rejected_events_and_reports_the_expired() {
+    let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).await.expect("a port");
+    let address = listener.local_addr().expect("bound");
+    let mut crm = MockReceiver::start(listener);
+    let rejected = |from_ms: u64, to_ms, id: Option<&str>, is_replaying| {
+        let (index, id) = (from_ms - 1, id.map(str::to_owned));
+        stored::RejectedEvents { epoch: 1, index, from_ms, to_ms, id, is_replaying }
+    };
+    let wanted = [(10, 10, Some("a1")), (20, 20, Some("b1")), (30, 31, None)];
+    let wanted = wanted.map(|(from, to, id)| rejected(from, to, id, true)).into();
+    let progress = stored::WebhookProgress { tested: 1, rejected: wanted, ..Default::default() };
+    let (nodes, outbound) = (unused_nodes(address), Arc::new(OutboundClient::new()));
+    let mut scene = Fixture::resume(nodes, outbound, address, &["127.0.0.1"], progress);
+    let mut supply = async |after, entries: Vec<EntryEvents>| {
+        let (index, stream) = scene.opened.recv().await.expect("the delivery task is running");
+        assert_eq!(index, after);
+        for entry in entries {
+            assert!(stream.send(entry).await.is_ok(), "the replay is running");
+        }
+    };
+
+    supply(9, vec![entry_at(15, &["x1"], true)]).await;
+    assert_eq!(crm.accept(1).await, ["missed-crm-10-10"]);
+    supply(19, vec![entry_at(20, &["x2", "b1"], false)]).await;
+    assert_eq!(crm.accept(1).await, ["b1"]);
+    let period = [(30, "c1"), (31, "c2"), (32, "x3")];
+    supply(29, period.map(|(index, id)| entry_at(index, &[id], false)).into()).await;
+    assert_eq!(crm.next().await.respond(StatusCode::BAD_REQUEST), "c1");
+    assert_eq!(crm.accept(1).await, ["c2"]);
+
+    let is_over = |it: &stored::WebhookProgress| it.rejected.iter().all(|it| !it.is_replaying);
+    let progress = scene.wait_for_progress(|it| it.missed.is_some() && is_over(it)).await;
+    assert_eq!(progress.rejected, [rejected(30, 30, Some("c1"), false)]);
+    assert_eq!(progress.index, 0, "a replay leaves the cursor alone");
+    assert!(crm.0.try_recv().is_err(), "no accepted event is repeated");
+}
+
+#[tokio::test]
+async fn backlog_includes_the_events_that_do_not_fit_into_memory() {
+    let (_closed, address) = reserved_port();
+    let mut scene = Fixture::start(address, &["127.0.0.1"], true);
+    let large = PendingEvent { body: vec![b' '; 4 << 20].into(), ..pending_event(1, "a1") };
+    scene.supply_entry(1, vec![large], false).await;
+    let (after, ahead) = scene.opened.recv().await.expect("the delivery task is running");
+    assert_eq!(after, 1);
+    assert!(ahead.send(entry_at(2, &["b1", "c1"], false)).await.is_ok());
+    scene.wait_for_progress(|reported| reported.waiting == 3).await;
+    assert_eq!(scene.services.backlog(ServiceKind::Webhook, "crm"), Some(3));
 }
 
 #[tokio::test]

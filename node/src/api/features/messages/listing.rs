@@ -22,7 +22,7 @@ use tonic::Status;
 
 use super::access::agent_of;
 use super::records::MessageReader;
-use super::{MessagesService, page_size};
+use super::{MessagesService, check_current, page_size};
 use crate::api::reads::audit_customer_read;
 use crate::api::reads::service::{ScanPool, Viewer, not_found_status};
 use crate::rpc::Caller;
@@ -98,6 +98,21 @@ impl<RT: AsyncRuntime> MessagesService<RT> {
             total,
             mailboxes,
         })
+    }
+
+    /// Selects the contacts without a live conversation. The response has no customer data.
+    pub(super) async fn closed_conversations(
+        &self,
+        api::ConversationIds { mut contacts }: api::ConversationIds,
+    ) -> Result<api::ConversationIds, Status> {
+        page_size(contacts.len() as u32, 0)?;
+        // An island has no conversations, although they are still open.
+        check_current(&self.node)?;
+        self.reads.read_barrier(true).await?;
+        let view = self.node.state().view();
+        let is_live = |id| view.centre().conversation(&id).is_some();
+        contacts.retain(|id| !ContactId::new(id).is_ok_and(is_live));
+        Ok(api::ConversationIds { contacts })
     }
 }
 

@@ -14,6 +14,7 @@ mod origins;
 mod outbox;
 mod records;
 mod search;
+mod sent_files;
 mod thread_customer;
 mod threads;
 mod transcript;
@@ -86,6 +87,7 @@ pub(super) const METHODS: &[Method] = &[
     user_read("/quorumcall.api.v1.Messages/List"),
     user_read("/quorumcall.api.v1.Messages/ListEarlier"),
     user_read("/quorumcall.api.v1.Messages/ListConversations"),
+    Method::new("/quorumcall.api.v1.Messages/FindClosed", AnyOf(&[Agent]), Irrelevant).read_only(),
     user_read("/quorumcall.api.v1.Messages/GetScreenshot"),
     Method::new("/quorumcall.api.v1.Messages/UploadScreenshot", AnyOf(&[Gateway]), Irrelevant),
     Method::new("/quorumcall.api.v1.Messages/Search", READERS, Filtered)
@@ -136,6 +138,8 @@ pub(super) const GAUGES: &[StateGauge] = &[
 ];
 
 pub(super) fn add_to<RT: AsyncRuntime>(routes: Routes, context: &ServiceContext<RT>) -> Routes {
+    let node = &context.node;
+    drop(RT::spawn(node.shutdown().cancel_on_shutdown::<RT>(sent_files::run(node.clone()))));
     let server = MessagesServer::new(MessagesService::new(context));
     routes.add_service(server.max_decoding_message_size(ATTACHMENT_BYTES_MAX + MESSAGE_BYTES_MAX))
 }
@@ -325,6 +329,13 @@ impl<RT: AsyncRuntime> Messages for MessagesService<RT> {
     ) -> Result<Response<api::ListConversationsResponse>, Status> {
         let caller = authenticated_caller(&request)?;
         self.conversation_page(&caller, request.into_inner()).await.map(Response::new)
+    }
+
+    async fn find_closed(
+        &self,
+        request: Request<api::ConversationIds>,
+    ) -> Result<Response<api::ConversationIds>, Status> {
+        self.closed_conversations(request.into_inner()).await.map(Response::new)
     }
 
     async fn upload_screenshot(

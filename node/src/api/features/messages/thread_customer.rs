@@ -4,16 +4,12 @@ use acd::features::conversations::{CUSTOMER_CHANGE_ID, MessageAuthor};
 use acd::ids::{InboxId, ThreadKey};
 use acd::record::MessageRecord;
 use acd::time::LogTime;
+use mail_thread::is_mail;
 use proto::api::v1 as api;
-use proto::stored::v1::Channel;
 use storage::StorageError;
 use storage::records::{LoggedRecord, SearchKey, cursor_of};
 
 use super::records::{MessageReader, message_to_wire};
-
-pub(super) fn is_mail(record: &api::RecordedMessage) -> bool {
-    record.message.as_ref().is_some_and(|it| it.channel() == Channel::Email)
-}
 
 /// Returns the latest change of the customer that precedes `oldest` in its thread, or else the
 /// thread's first mail. Ignores records before `since`. Returns `None` unless `oldest` is an e-mail.

@@ -6,6 +6,7 @@ use std::time::Duration;
 use acd::Centre;
 use acd::board::Board;
 use acd::contact::{QueuePosition, Stage};
+use acd::customer_id::canonical;
 use acd::features::conversations::MessageBody;
 use acd::ids::{ContactId, InboxId, PrincipalId, QueueId, ThreadKey};
 use acd::record::MessageRecord;
@@ -29,6 +30,9 @@ const APPLY_TIMEOUT: Duration = Duration::from_millis(800);
 /// How far back a gap in the records makes a thread incomplete, unless its live contact is older.
 /// Otherwise one damaged old segment would affect every new chat.
 const COMPLETENESS_WINDOW: Millis = Millis::days(1);
+/// Maximum number of addresses whose threads a response lists.
+const CUSTOMERS_MAX: usize = 8;
+const CUSTOMER_THREADS_MAX: usize = 20;
 
 impl<RT: AsyncRuntime> MessagesService<RT> {
     pub(super) async fn thread(
@@ -36,21 +40,29 @@ impl<RT: AsyncRuntime> MessagesService<RT> {
         caller: &PrincipalId,
         request: api::GetThreadRequest,
     ) -> Result<api::GetThreadResponse, Status> {
-        let api::GetThreadRequest { inbox, thread, after, limit, min_index } = request;
+        let api::GetThreadRequest { inbox, thread, after, limit, min_index, customers } = request;
+        let customers = customers.iter().take(CUSTOMERS_MAX).map(|id| canonical(id).into_owned());
+        let customers = Vec::from_iter(customers);
         let inbox = InboxId::new(&inbox).map_err(malformed)?;
         let thread = ThreadKey::new(&thread).map_err(malformed)?;
         let limit = page_size(limit, PAGE_MESSAGES_MAX)?;
         let applied = RT::timeout(APPLY_TIMEOUT, self.node.state().wait_applied(min_index)).await;
         applied.ok().and_then(Result::ok).ok_or_else(lagging_error)?;
         let now = self.node.now();
-        let (freshness, (statuses, arrived, from)) =
+        let (freshness, (statuses, arrived, from, customer_threads)) =
             self.reads.read_current_state(Viewer::Unscoped, |centre, _| {
                 check_inbox_access(centre, caller, &inbox)?;
                 let conversation = centre.thread_conversation(&inbox, &thread);
                 let live = conversation.and_then(|it| centre.contact(&it.contact));
                 let arrived = live.map_or(now, |contact| contact.arrived);
                 let from = Expiry::at(centre.now(), centre.retention()).contacts.min(arrived);
-                Ok((ThreadStatuses::read(centre, now, &inbox, [&thread]), arrived, from))
+                let related = match customers.is_empty() {
+                    true => Vec::new(),
+                    false => centre.customer_threads(&inbox, &customers),
+                };
+                let related = related.iter().take(CUSTOMER_THREADS_MAX);
+                let related = Vec::from_iter(related.map(|key| key.as_str().to_owned()));
+                Ok((ThreadStatuses::read(centre, now, &inbox, [&thread]), arrived, from, related))
             })?;
         self.read_records(&self.read_permits, move |reader| {
             let since = LogTime(now.0.saturating_sub(COMPLETENESS_WINDOW.0)).min(arrived);
@@ -80,6 +92,7 @@ impl<RT: AsyncRuntime> MessagesService<RT> {
                 messages,
                 incomplete: reader.is_incomplete_since(since),
                 status: statuses.with_positions().pop(),
+                customer_threads,
             })
         })
         .await

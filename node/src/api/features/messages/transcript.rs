@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use acd::features::conversations::MessageBody;
 use acd::ids::{ContactId, PrincipalId};
 use acd::time::LogTime;
+use mail_thread::is_mail;
 use openraft_rt::AsyncRuntime;
 use proto::api::v1 as api;
 use proto::api::v1::recorded_message::Delivery;
@@ -13,7 +14,7 @@ use tonic::Status;
 
 use super::access::read_access;
 use super::records::{MessageReader, message_to_wire};
-use super::thread_customer::{find_customer_message, is_mail};
+use super::thread_customer::find_customer_message;
 use super::{MessagesService, PAGE_MESSAGES_MAX, page_size};
 use crate::api::common::missing_records::not_found;
 use crate::api::reads::audit_customer_read;
@@ -111,13 +112,7 @@ fn add_mail_positions(
         Some(oldest) => find_customer_message(reader, oldest, LogTime(0))?,
         None => None,
     };
-    let history = first.iter().chain(before).chain(&*page);
-    let thread = mail_thread::MailThread::new(history.filter(|it| is_mail(it)));
-    let mut positions: BTreeMap<_, _> =
-        thread.mails().iter().map(|it| (it.record.cursor.clone(), it.position.clone())).collect();
-    for message in page {
-        message.mail = positions.remove(&message.cursor);
-    }
+    mail_thread::set_positions(first.iter().chain(before), page);
     Ok(())
 }
 

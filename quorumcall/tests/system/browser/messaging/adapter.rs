@@ -246,6 +246,7 @@ fn example_adapter_carries_a_conversation() {
 
     check_lease(&adapter);
     check_limits(&adapter);
+    check_fallback(&centre, &adapter);
 }
 
 fn check_lease(adapter: &Caller<'_>) {
@@ -262,8 +263,7 @@ fn check_limits(adapter: &Caller<'_>) {
         (422, "text", String::new()),
         (422, "text", "x".repeat(16_385)),
         (422, "thread", "two words".to_owned()),
-        (422, "queue", "unknown".to_owned()),
-        (422, "queue", "billing".to_owned()),
+        (422, "queue", "two words".to_owned()),
         (400, "locator", "1".to_owned()),
         // The default customer id would be too long for an erasure.
         (400, "thread", "x".repeat(128)),
@@ -275,6 +275,15 @@ fn check_limits(adapter: &Caller<'_>) {
         adapter.expect(status, "POST /v1/inboxes/viber/messages", &message);
     }
     adapter.expect(400, "GET /v1/inboxes/viber/outbox?wait_ms=30001", &Value::Null);
+}
+
+fn check_fallback(centre: &AdapterCentre, adapter: &Caller<'_>) {
+    adapter.receive("deleted", "taras", "Hello");
+    crate::world::wait_until("the alarm names the queue", || {
+        let listed = centre.fixture.world.run_as_operator(&["alarm", "list", "-o", "json"]);
+        let listed = String::from_utf8_lossy(&listed.stdout);
+        listed.contains("inbox-rerouted:viber") && listed.contains("queue deleted")
+    });
 }
 
 #[test]

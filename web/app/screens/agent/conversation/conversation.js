@@ -105,7 +105,7 @@ export class Conversation {
 
   /**
    * Deletes the draft of a contact that the agent no longer has, once its last replies are settled. The draft of a
-   * contact that was taken from the agent stays until it expires, because the contact may return.
+   * contact that was taken from the agent stays until the contact closes, because it may return.
    */
   async discardDraft() {
     const {outbox, draft} = this.state

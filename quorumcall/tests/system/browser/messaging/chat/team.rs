@@ -87,5 +87,7 @@ fn missed_chat_is_answered_linked_and_taken_over() {
     assert!(export().contains("The page is broken"));
     centre.world.must_run(&["customer", "erase", "vasyl@example.com", "--yes", "--reason", "test"]);
     assert!(!export().contains("web-"));
+    olha.reload();
+    olha.wait_for_script("!JSON.stringify(localStorage).includes('A voucher is')");
     assert!(!centre.world.must_run(&["message", "search", "broken"]).contains("The page"));
 }
