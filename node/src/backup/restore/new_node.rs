@@ -125,8 +125,9 @@ pub(super) fn create(
     if needs_identity {
         // The lists may have demoted or revoked some of the backup's admins.
         check_admin(&centre)?;
-        let candidates = request.admin.iter().chain(&preferred_admin).chain(centre.admins());
-        let admin = match candidates.into_iter().find(|who| is_admin(&centre, who)).cloned() {
+        let preferred = request.admin.iter().chain(&preferred_admin);
+        let found = preferred.chain(centre.admins()).find(|who| is_admin(&centre, who)).cloned();
+        let admin = match found {
             Some(admin) => admin,
             None => {
                 let admin = centre.add_fallback_admin(now).map_err(malformed)?;
@@ -134,7 +135,8 @@ pub(super) fn create(
             }
         };
         let identity = ca.issue_to(&admin, long_lived, rng)?;
-        identity.save_with_endpoints(&dir.join(OPERATOR_FILE), &[config.address.clone()])?;
+        identity
+            .save_with_endpoints(&dir.join(OPERATOR_FILE), std::slice::from_ref(&config.address))?;
         restored.operator = Some(admin);
     }
 

@@ -184,7 +184,7 @@ fn only_verified_uploads_expire_backups() {
     assert_fails(save().env("AWS_ACCESS_KEY_ID", "key\n"), "AWS_ACCESS_KEY_ID has an invalid");
     assert_fails(save().env_remove("AWS_ACCESS_KEY_ID"), "no credentials");
     assert_fails(save().env_remove("AWS_ALLOW_HTTP"), "AWS_ALLOW_HTTP=true");
-    assert_fails(save().env_remove("QUORUMCALL_PASSPHRASE_FILE"), "E-PASSPHRASE");
+    assert_fails(save().arg("--clear-text"), "always encrypted");
     assert_fails(&mut it.snapshot(&["save", &good, "--force"]), "named automatically");
     assert_eq!(it.urls(), [good.as_str()]);
     assert_eq!(it.run(&["check", URL])["file"], good);

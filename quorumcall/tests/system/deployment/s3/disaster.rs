@@ -154,7 +154,7 @@ fn centre_is_rebuilt_with_one_command_after_losing_all_sites() {
     fourth.wrapper = environment.map(Into::into).into();
     let process = fourth.start(&["--restore", URL, "--passphrase-file", "key"]);
     let log = process.log();
-    for part in [&last_backup, "are held", "--serve --site lviv", "--serve --site dnipro"] {
+    for part in [last_backup.as_str(), "are held", "--serve --site lviv", "--serve --site dnipro"] {
         assert!(log.contains(part), "{part}: {log}");
     }
 
