@@ -34,10 +34,35 @@ const ENCRYPTED_CHUNK_BYTES: usize = PART_BYTES + MAX_TAG_LEN;
 /// Derives the key for a passphrase and salt, or returns `None` if `iterations` is out of range.
 /// Blocks for about a third of a second.
 pub fn key(passphrase: &[u8], iterations: u32, salt: &[u8]) -> Option<LessSafeKey> {
+    let key = key_bytes(passphrase, iterations, salt)?;
+    Some(LessSafeKey::new(UnboundKey::new(&AES_256_GCM, &key).ok()?))
+}
+
+fn key_bytes(passphrase: &[u8], iterations: u32, salt: &[u8]) -> Option<[u8; 32]> {
     let iterations = NonZeroU32::new(iterations).filter(|n| n.get() <= ITERATIONS_MAX)?;
     let mut key = [0; 32];
     derive(PBKDF2_HMAC_SHA256, iterations, salt, passphrase, &mut key);
-    Some(LessSafeKey::new(UnboundKey::new(&AES_256_GCM, &key).ok()?))
+    Some(key)
+}
+
+/// Returns the header and the key of a new file that `passphrase` decrypts.
+///
+/// # Errors
+///
+/// See [`Encrypter::with_iterations`].
+pub fn new_file_key(passphrase: &[u8], iterations: u32) -> io::Result<crate::api::v1::FileKey> {
+    let mut salt = [0; SALT_BYTES];
+    let drawn = SystemRandom::new().fill(&mut salt).ok();
+    let key = drawn.and_then(|()| key_bytes(passphrase, iterations, &salt));
+    let key = key.ok_or_else(encryption_error)?.to_vec().into();
+    let header = [&MAGIC[..], &iterations.to_be_bytes(), &salt].concat().into();
+    Ok(crate::api::v1::FileKey { header, key })
+}
+
+/// Returns the size of the encrypted file for `plaintext_bytes`.
+pub fn file_size(plaintext_bytes: u64) -> u64 {
+    let chunks = plaintext_bytes.div_ceil(PART_BYTES as u64).max(1);
+    HEADER_BYTES as u64 + plaintext_bytes + chunks * MAX_TAG_LEN as u64
 }
 
 fn nonce(number: u64, is_last: bool) -> Nonce {
@@ -63,12 +88,28 @@ impl Encrypter {
     ///
     /// Fails if the system's entropy source is unavailable.
     pub fn begin(passphrase: &[u8]) -> io::Result<(Self, Vec<u8>)> {
-        let mut salt = [0; SALT_BYTES];
-        let drawn = SystemRandom::new().fill(&mut salt).ok();
-        let key =
-            drawn.and_then(|()| key(passphrase, ITERATIONS, &salt)).ok_or_else(encryption_error)?;
-        let head = [&MAGIC[..], &ITERATIONS.to_be_bytes(), &salt].concat();
-        Ok((Self { key, pending_plaintext: Vec::new(), number: 0 }, head))
+        Self::with_iterations(passphrase, ITERATIONS)
+    }
+
+    /// Like [`Self::begin`], with another PBKDF2 iteration count. Only a random passphrase of at
+    /// least 128 bits is safe with fewer than [`ITERATIONS`].
+    ///
+    /// # Errors
+    ///
+    /// Fails if the system's entropy source is unavailable, or `iterations` is out of range.
+    pub fn with_iterations(passphrase: &[u8], iterations: u32) -> io::Result<(Self, Vec<u8>)> {
+        Self::with_file_key(new_file_key(passphrase, iterations)?)
+    }
+
+    /// Like [`Self::begin`], with a key from [`new_file_key`], which must encrypt only one file.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the key has the wrong length.
+    pub fn with_file_key(file: crate::api::v1::FileKey) -> io::Result<(Self, Vec<u8>)> {
+        let key = UnboundKey::new(&AES_256_GCM, &file.key).map_err(|_| encryption_error())?;
+        let key = LessSafeKey::new(key);
+        Ok((Self { key, pending_plaintext: Vec::new(), number: 0 }, file.header.to_vec()))
     }
 
     /// Consumes more plaintext and returns the ciphertext that is ready to be written.

@@ -8,7 +8,7 @@ use proto::api::v1::backups_client::BackupsClient;
 use proto::error_text::ErrorText;
 use proto::record_gaps::RecordGaps;
 use proto::stored::v1::BackupSegment;
-use tokio::time::{sleep, timeout};
+use tokio::time::{Instant, sleep, timeout};
 use tonic::{Code, Status, Streaming};
 
 use crate::calls::older_node::explain_unknown_query;
@@ -138,6 +138,7 @@ impl Client {
         options: &BackupOptions<'_>,
         lacks_key: &mut bool,
     ) -> Result<Backup, ClientError> {
+        let began = Instant::now();
         let mut nodes: Vec<_> = self.nodes().collect();
         nodes.sort_by_key(|(endpoint, _)| Some(*endpoint) != options.preferred);
         let (mut last, mut are_all_too_early) = (String::new(), false);
@@ -194,7 +195,10 @@ impl Client {
         let last = last.trim_end_matches("; ").to_owned();
         Err(match are_all_too_early {
             true => ClientError::NotYet { last },
-            false => ClientError::Unavailable { within: FIRST_CHUNK_TIMEOUT, last },
+            false => ClientError::Unavailable {
+                within: Duration::from_secs(began.elapsed().as_secs()),
+                last,
+            },
         })
     }
 }

@@ -14,14 +14,12 @@
 //! | [`audit_log`], [`records`] | audit entries; contact records and search results |
 //! | [`status`] | the state of nodes, sites, links, islands and agents |
 //! | [`connection`] | identities, contexts and requests to a cluster or an island |
-//! | `bucket` | S3-compatible storage |
 //! | [`options`] | global options and argument values |
 //! | [`output`] | tables, JSON and report files |
 //! | [`failure`] | errors with a code, a reason and a remedy |
 //! | [`text`], [`terminal`], [`process`] | labels and sanitising; prompts; signals and child nodes |
 
 pub mod audit_log;
-mod bucket;
 mod change;
 pub mod commands;
 pub mod connection;

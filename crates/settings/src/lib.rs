@@ -7,6 +7,7 @@
 //! covered and is validated in one place. Each variable has a span beyond the end of the file,
 //! which attributes an error to the variable.
 
+pub mod address_scope;
 pub mod extra_ca;
 
 use std::collections::BTreeSet;

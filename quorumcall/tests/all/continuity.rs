@@ -245,7 +245,7 @@ fn report_accounts_for_every_interrupted_caller() {
     let drilled =
         operator.run(&[&drill[..], &["--reason", "audit", "--objective", "<b>A|B</b>"]].concat());
     assert!(text(&drilled.stdout).contains("A|B"), "{drilled:?}");
-    operator.run_ok(&["snapshot", "save", &backup, "--without-authority"]);
+    operator.run_ok(&["snapshot", "save", &backup, "--without-authority", "--clear-text"]);
 
     let report = report();
     let (outage, drill) = (&report["disruptions"][0], &report["disruptions"][1]);

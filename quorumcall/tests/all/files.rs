@@ -86,7 +86,15 @@ fn backups_follow_unix_file_conventions() {
         q snapshot save fifo --without-authority
         wait $!
         test -p fifo
-        q snapshot inspect received
+        q snapshot inspect received -o json | grep '"encrypted": true'
+        fails E-PASSPHRASE env -u QUORUMCALL_IDENTITY "$PROGRAM" snapshot inspect received
+
+        mkdir backups
+        q snapshot save backups --passphrase-file p
+        q snapshot save backups --incremental --keep 1
+        test "$(q snapshot list backups | grep -c '\.qc')" = 1
+        q snapshot check backups
+        fails 'always encrypted' q snapshot save backups --clear-text
         fails E-OUTPUT q snapshot save /dev/full --without-authority
 
         chmod 640 received
@@ -151,7 +159,9 @@ fn encrypted_backup_needs_no_ca_key() {
         grep -q 'remain valid' restored
         q snapshot save b.qc --encrypt --without-authority --passphrase-file p 2>warnings
         test -z "$(grep warning warnings)"
-        fails 'protect nothing' q snapshot save c.qc --without-authority --passphrase-file p
+        fails 'protect nothing' q snapshot save c.qc --clear-text --without-authority --passphrase-file p
+        fails --clear-text "$PROGRAM" --timeout 2s snapshot save c.qc
+        test ! -e c.qc
         "#,
     );
 }

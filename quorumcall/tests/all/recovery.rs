@@ -239,25 +239,19 @@ fn backup_restores_cluster_without_customers_erased_since() {
         "{stderr}"
     );
 
-    // An unattended job without a passphrase still gets a backup, with a warning about what is
-    // missing.
-    let unsealed =
-        world.run_as_operator(&with_long_timeout(&["snapshot", "save", &plain, "-o", "json"]));
+    // Without a passphrase, the recovery key encrypts the backup and seals the CA key.
+    let by_key = json(&world.must_run(&["snapshot", "save", &plain, "-o", "json"]));
+    assert_eq!((&by_key["authority"], &by_key["encrypted"]), (&true.into(), &true.into()));
+    // An unattended clear-text backup omits the CA key, with a warning.
+    let clear_text = ["snapshot", "save", &plain, "--clear-text", "--force", "-o", "json"];
+    let unsealed = world.run_as_operator(&with_long_timeout(&clear_text));
     let stderr = text(&unsealed.stderr).to_owned();
     assert!(stderr.contains("QUORUMCALL_PASSPHRASE_FILE"), "{stderr}");
     assert_eq!(json(&expect_success(unsealed))["authority"], false);
     let mut by_environment = Command::new(quorumcall_binary());
     by_environment.env("QUORUMCALL_IDENTITY", world.data_path("operator.identity"));
     by_environment.env("QUORUMCALL_PASSPHRASE_FILE", &secret).stdin(Stdio::null());
-    by_environment.args(with_long_timeout(&[
-        "snapshot",
-        "save",
-        &plain,
-        "--force",
-        "--encrypt",
-        "-o",
-        "json",
-    ]));
+    by_environment.args(with_long_timeout(&["snapshot", "save", &plain, "--force", "-o", "json"]));
     let sealed = json(&expect_success(by_environment.output().expect("the process starts")));
     assert_eq!((&sealed["authority"], &sealed["encrypted"]), (&true.into(), &true.into()));
     let bytes = std::fs::read(&plain).expect("a file");
@@ -268,8 +262,8 @@ fn backup_restores_cluster_without_customers_erased_since() {
     let saved = json(&world.must_run(&save));
     let again = world.run_as_operator(&save);
     assert!(text(&again.stderr).contains("E-FILE-EXISTS"), "{}", text(&again.stderr));
-    let inspected = json(&world.must_run(&["snapshot", "inspect", &path, "-o", "json"]));
-    assert_eq!(inspected, saved);
+    let inspect = ["snapshot", "inspect", &path, "--passphrase-file", &secret, "-o", "json"];
+    assert_eq!(json(&world.must_run(&inspect)), saved);
     assert_eq!((&saved["queues"], &saved["authority"]), (&1.into(), &true.into()));
     // The backup contains its own audit entry, which is checked again after the restore.
     let mut before = audit_entries(&world);

@@ -161,7 +161,7 @@ fn mutating_commands() -> [(&'static str, Command); 13] {
             "webhook add crm --url https://crm.example/hook --yes",
             ConfigCommand::PutWebhook { config, secret: None, expected }.into(),
         ),
-        ("snapshot save FOLDER/backup --without-authority --force", back_up.into()),
+        ("snapshot save FOLDER/backup --without-authority --clear-text --force", back_up.into()),
         (
             "cluster transfer-leader --yes",
             ClusterCommand::TransferLeader { to, stays: None }.into(),

@@ -46,8 +46,8 @@ fn ctrl_c_at_hidden_prompt_restores_echo() {
     let program = test_support::quorumcall_binary();
     let directory = create_test_dir("terminal-hidden");
     let mut pane = Pane::run_shell(&directory, &[]);
-    pane.press(&format!("{program} snapshot save backup.qc; echo code $?; stty -a\r"));
-    pane.wait_for_text(&["CA key passphrase:"]);
+    pane.press(&format!("{program} snapshot save backup.qc --encrypt; echo code $?; stty -a\r"));
+    pane.wait_for_text(&["Backup passphrase:"]);
     pane.press("half a passph\u{3}");
     let text = pane.wait_for_text(&["E-INTERRUPTED", "code 130", " icanon", " echo "]);
     assert!(!text.contains("-icanon") && !text.contains(" -echo "), "{text}");
@@ -59,8 +59,9 @@ fn signal_at_hidden_prompt_restores_terminal() {
     let program = test_support::quorumcall_binary();
     let directory = create_test_dir("terminal-signalled");
     // Use a script, since an interactive shell would restore the terminal itself.
-    let script =
-        format!("trap : TERM HUP; {program} snapshot save backup.qc; echo code $?; stty -a");
+    let script = format!(
+        "trap : TERM HUP; {program} snapshot save backup.qc --clear-text; echo code $?; stty -a"
+    );
     std::fs::write(directory.join("script"), script).expect("writable");
     for (signal, code) in [(Signal::TERM, "code 143"), (Signal::HUP, "code 129")] {
         // Use a fresh screen, since the previous one still shows the prompt.

@@ -1,5 +1,6 @@
 //! Command failures: a code, what happened, why, and the remedy.
 
+mod backup_error;
 pub(crate) mod client_error;
 pub(crate) mod codes;
 

@@ -16,6 +16,7 @@ const USER_FACING_DIRS: &[&str] = &[
     "admin-tui/src",
     "crates/asterisk-setup/src",
     "crates/audio/src",
+    "crates/backup/src",
     "crates/call-list/src",
     "crates/centre-file/src",
     "crates/cli/src",

@@ -178,7 +178,7 @@ impl ReleasedCluster {
     pub fn take_snapshots(&self) {
         for node in NODES.map(endpoint) {
             self.run_ok(&format!(
-                "snapshot save new.qc --without-authority --force --endpoint {node}"
+                "snapshot save new.qc --without-authority --clear-text --force --endpoint {node}"
             ));
         }
     }

@@ -437,7 +437,14 @@ impl PhoneFixture {
     pub fn save_backup(&self) -> PathBuf {
         let file = self.cluster.dir().join("backup.qc");
         let path = file.display().to_string();
-        self.must_succeed(&["snapshot", "save", &path, "--without-authority", "--clear-text"]);
+        self.must_succeed(&[
+            "snapshot",
+            "save",
+            &path,
+            "--without-authority",
+            "--clear-text",
+            "--clear-text",
+        ]);
         file
     }
 

@@ -1,22 +1,30 @@
 //! `quorumcall snapshot check`: a restore into a temporary directory.
 
+use std::fs::File;
+use std::io::{self, Write};
+use std::os::fd::AsRawFd;
+use std::os::unix::fs::FileTypeExt;
+use std::path::Path;
+use std::process::Stdio;
+
 use acd::features::restores::RestoreCommand;
-use acd::ids::SiteId;
 use acd::limits::LABEL_BYTES_MAX;
 use acd::text::Label;
-use i18n::tr;
+use backup::{Archive, BackupReader, Content, Summary};
+use i18n::{Language, tr};
 use proto::api::v1::ListErasuresRequest;
+use proto::files;
 
-use super::file::{BackupSummary, Verification};
-use super::inspect::InspectArgs;
-use super::restore::{Purpose, RestoreArgs, restore};
+use super::inspect::{InspectArgs, open_file};
+use super::passphrase_input;
+use super::progress::TerminalProgress;
 use super::scratch::ScratchDir;
-use super::source::BackupSource;
-use crate::bucket::temporary_failed;
+use super::summary::{self, Verification};
 use crate::connection::ClusterConnection;
 use crate::failure::{ErrorCode, Failure};
 use crate::options::Options;
 use crate::output::print;
+use crate::process::Daemon;
 use crate::terminal::Terminal;
 
 pub(super) fn run(
@@ -25,7 +33,7 @@ pub(super) fn run(
     terminal: &mut dyn Terminal,
 ) -> Result<String, Failure> {
     let connection = ClusterConnection::open(options)?;
-    let summary = check(&connection, args, terminal).inspect_err(|failure| {
+    let checked = check(&connection, options, args, terminal).inspect_err(|failure| {
         if failure.code != ErrorCode::Interrupted
             && let Err(Failure { why, .. }) = record_failure(&connection, failure)
         {
@@ -33,52 +41,38 @@ pub(super) fn run(
         }
     })?;
     terminal.say(tr!("backup-check-passed"));
-    if let Err(failure) = summary.record(Verification::Restored, &connection, None) {
+    if let Err(failure) = summary::record(&checked, Verification::Restored, &connection, None) {
         // An operator who checks a backup during an outage needs the result without its audit entry.
         if matches!(connection.has_quorum(), Ok(true)) {
             return Err(failure);
         }
         terminal.say(tr!("backup-check-needs-quorum"));
     }
-    summary.warn_of_defects(terminal);
-    print(&summary, options.output)
+    summary::warn_of_defects(&checked, terminal);
+    print(&checked, options.output)
 }
 
 fn check(
     connection: &ClusterConnection,
-    args: &InspectArgs,
+    options: &Options,
+    InspectArgs { file: path, passphrase_file }: &InspectArgs,
     terminal: &mut dyn Terminal,
-) -> Result<BackupSummary, Failure> {
+) -> Result<Summary, Failure> {
     // An empty page names the epoch. Without it, the check selects the backup that a restore would.
     let page = connection.read(ListErasuresRequest { linearizable: false, after: Some(u64::MAX) });
-    let epoch = page.ok().map(|page| page.epoch);
-    let cluster = connection.identity().cluster.as_str();
-    let source = BackupSource::open(
-        &args.file,
-        args.passphrase_file.as_deref(),
-        Some((cluster, epoch)),
-        terminal,
-    )?;
-    let directory = ScratchDir::create(&std::env::temp_dir()).map_err(temporary_failed)?;
-    // The node is never started, so its site, address and profile do not matter.
-    let target = RestoreArgs {
-        file: args.file.clone(),
-        site: SiteId::new("restore-check").expect("the id is valid"),
-        listen: "127.0.0.1:7400".into(),
-        data: directory.content(),
-        address: None,
-        profile: "metro".into(),
-        passphrase_file: args.passphrase_file.clone(),
-        authority: None,
-        new_authority: false,
-        admin: None,
-        erased: source.archive.is_none().then(|| "/dev/null".into()),
-        erased_passphrase_file: None,
-        reason: None,
+    let (cluster, epoch) = (connection.identity().cluster.as_str(), page.ok().map(|it| it.epoch));
+    let (archive, progress) = (Archive::open(path)?, &mut TerminalProgress(terminal));
+    let mut reader = match &archive {
+        Some(archive) => {
+            archive.reader(&archive.select(Some((cluster, epoch)), progress)?, progress)?
+        }
+        None => BackupReader::from_file(path, open_rereadable(path)?)?,
     };
-    terminal.say(tr!("backup-checking"));
-    let summary = restore(source, &target, Purpose::Check, terminal)?;
-    if summary.id != cluster {
+    reader.marks_damage = true;
+    let given = passphrase_file.as_deref();
+    let (verified, mut passphrase) =
+        passphrase_input::verify(&mut reader, Content::Outline, given, options, terminal)?;
+    if verified.id != cluster {
         return Err(Failure::new(
             ErrorCode::InvalidArgument,
             tr!("error-nothing-done"),
@@ -86,7 +80,72 @@ fn check(
             tr!("backup-other-cluster-remedy"),
         ));
     }
-    Ok(summary)
+    if verified.authority && passphrase.is_none() {
+        passphrase = Some(passphrase_input::for_ca_key(given, terminal)?);
+    }
+    let (passphrase, progress) = (passphrase.as_deref(), &mut TerminalProgress(terminal));
+    if let Some(archive) = archive.as_ref().filter(|_| reader.file().is_some()) {
+        // The daemon receives only the file, so its list is verified here.
+        let Summary { taken_ms, epoch, .. } = verified;
+        archive.read_lists(cluster, taken_ms, epoch, passphrase.as_slice(), progress)?;
+    }
+    progress.0.say(tr!("backup-checking"));
+    let restored = restore(&reader, passphrase);
+    if restored.is_err() && reader.file().is_none() {
+        // Only the daemon has read the objects. Damage has its own error code and remedy.
+        reader.verify(Content::All, passphrase, progress)?;
+    }
+    restored.map(|()| verified)
+}
+
+/// Opens a file for this process and then the daemon. A stream is copied, even a regular file on
+/// standard input: under `runuser`, the daemon may lack permission to reopen that.
+fn open_rereadable(path: &Path) -> Result<File, Failure> {
+    let (file, failed) = (open_file(path)?, |error| Failure::read_failed(path, &error));
+    // A character device may never end.
+    if !files::is_stream(path) || file.metadata().map_err(failed)?.file_type().is_char_device() {
+        return Ok(file);
+    }
+    files::temporary_copy(file).map_err(failed)
+}
+
+/// Runs the daemon's restore in a temporary directory.
+fn restore(reader: &BackupReader<'_>, passphrase: Option<&str>) -> Result<(), Failure> {
+    let not_restored = |why: String, remedy: &str| {
+        Failure::new(ErrorCode::NotRestored, tr!("restore-failed"), why, remedy)
+    };
+    let system = |error: io::Error| not_restored(error.to_string(), tr!("remedy-try-again"));
+    let directory = ScratchDir::create(&std::env::temp_dir());
+    let directory = directory.map_err(backup::Error::temporary_failed)?;
+    let daemon = Daemon::for_current_exe()
+        .map_err(|error| not_restored(error.to_string(), tr!("restore-binary-path-remedy")))?;
+    let mut command = daemon.command("restore");
+    command.args(["--check-only", "--lang", Language::current().code()]).stdout(Stdio::null());
+    command.arg("--data").arg(directory.content());
+    match passphrase {
+        // Use a pipe, since other users may see arguments and the environment.
+        Some(_) => command.args(["--passphrase-file", "-"]).stdin(Stdio::piped()),
+        None => command.stdin(Stdio::null()),
+    };
+    // Unlike `try_clone`, `dup` does not set close-on-exec.
+    let inherited = reader.file().map(rustix::io::dup).transpose();
+    let inherited = inherited.map_err(|error| system(error.into()))?;
+    match &inherited {
+        Some(file) => {
+            command.args(["--erased", "/dev/null", &format!("/dev/fd/{}", file.as_raw_fd())])
+        }
+        None => command.args(["--", reader.name()]),
+    };
+    let mut child = command.spawn().map_err(system)?;
+    if let (Some(mut input), Some(passphrase)) = (child.stdin.take(), passphrase) {
+        // If the daemon has already exited, it has printed the reason.
+        let _ = writeln!(input, "{passphrase}");
+    }
+    let status = child.wait().map_err(system)?;
+    if status.success() {
+        return Ok(());
+    }
+    Err(not_restored(tr!("restore-exit-status", status), tr!("restore-see-above-remedy")))
 }
 
 fn record_failure(connection: &ClusterConnection, failure: &Failure) -> Result<(), Failure> {

@@ -2,12 +2,11 @@
 
 use std::path::PathBuf;
 
+use backup::{Archive, StoredBackup};
 use clap::Args;
 use i18n::tr;
 use serde::Serialize;
 
-use super::archive::{Archive, StoredBackup};
-use crate::bucket::invalid_url;
 use crate::failure::Failure;
 use crate::options::Options;
 use crate::output::{Printable, Table, left, print, right, time, whole};
@@ -15,7 +14,7 @@ use crate::output::{Printable, Table, left, print, right, time, whole};
 /// Arguments of `quorumcall snapshot list`.
 #[derive(Debug, Args)]
 pub struct ListArgs {
-    /// Location of the backups: `s3://BUCKET/PREFIX`.
+    /// Location of the backups: a directory, or `s3://BUCKET/PREFIX`.
     #[arg(value_name = "URL")]
     pub url: PathBuf,
 }
@@ -36,6 +35,6 @@ impl Printable for BackupList {
 }
 
 pub(super) fn run(options: &Options, args: &ListArgs) -> Result<String, Failure> {
-    let archive = Archive::open_prefix(&args.url)?.ok_or_else(|| invalid_url(&args.url))?;
+    let archive = Archive::open_location(&args.url)?;
     print(&BackupList { backups: archive.list(None)? }, options.output)
 }

@@ -1,17 +1,15 @@
 //! `quorumcall snapshot`: backups of a whole cluster.
 
-mod archive;
+pub(super) mod automatic;
 mod check;
-mod file;
 mod held;
-mod incremental;
 mod inspect;
 mod list;
 mod passphrase_input;
-mod restore;
+mod progress;
 mod save;
 mod scratch;
-mod source;
+mod summary;
 
 use std::io::Write;
 use std::path::PathBuf;
@@ -23,7 +21,6 @@ use proto::files;
 use self::held::DiscardArgs;
 use self::inspect::InspectArgs;
 use self::list::ListArgs;
-use self::restore::RestoreArgs;
 use self::save::SaveArgs;
 use crate::change::consent::Consent;
 use crate::change::flow::ChangeFlow;
@@ -35,21 +32,20 @@ use crate::terminal::Terminal;
 /// Backup subcommands.
 #[derive(Debug, Subcommand)]
 pub enum SnapshotVerb {
-    /// Back up the cluster to one file: state, records and the passphrase-protected CA key.
+    /// Manage automatic backups.
+    #[command(flatten)]
+    Automatic(automatic::AutomaticVerb),
+    /// Take an encrypted backup of the cluster: state, records and the CA key.
     ///
     /// The backup includes every change acknowledged before it started. Requires the admin role.
     Save(SaveArgs),
     /// Verify a backup in full and show its contents. Works offline.
     Inspect(InspectArgs),
-    /// List the backups in S3-compatible storage. Needs no cluster.
+    /// List the backups in a directory or in S3-compatible storage. Needs no cluster.
     List(ListArgs),
     /// Restore a backup into a temporary directory, and record the result for the continuity
     /// report.
     Check(InspectArgs),
-    /// Restore the cluster from a backup as a single new node on this machine. Works offline.
-    ///
-    /// Equivalent to `quorumcall node restore`. Other sites then join with tokens.
-    Restore(RestoreArgs),
     /// List the callbacks and replies that wait for a decision after a restore.
     Held(ReadArgs),
     /// Drop held callbacks and replies that were completed after the backup.
@@ -63,17 +59,11 @@ impl SnapshotVerb {
     fn inputs(&self) -> impl Iterator<Item = &PathBuf> {
         let inputs = match self {
             Self::Save(args) => vec![args.passphrase_file.as_ref()],
+            Self::Automatic(_) => Vec::new(),
             Self::List(_) | Self::Held(_) | Self::Discard(_) | Self::Resume(_) => Vec::new(),
             Self::Inspect(args) | Self::Check(args) => {
                 vec![Some(&args.file), args.passphrase_file.as_ref()]
             }
-            Self::Restore(args) => vec![
-                Some(&args.file),
-                args.passphrase_file.as_ref(),
-                args.authority.as_ref(),
-                args.erased.as_ref(),
-                args.erased_passphrase_file.as_ref(),
-            ],
         };
         inputs.into_iter().flatten()
     }
@@ -85,8 +75,7 @@ impl Noun for SnapshotVerb {
             // Taking or checking a backup adds an audit entry.
             Self::Save(_) | Self::Check(_) => Effect::Change,
             Self::Inspect(_) | Self::List(_) => Effect::None,
-            // The cluster restarts from the backup.
-            Self::Restore(_) => Effect::Change,
+            Self::Automatic(verb) => verb.effect(),
             Self::Held(_) => Effect::Read,
             Self::Discard(DiscardArgs { consent, .. }) | Self::Resume(consent) => {
                 Effect::for_dry_run(consent.dry_run)
@@ -99,7 +88,7 @@ impl Noun for SnapshotVerb {
     }
 
     fn touches_files(&self) -> bool {
-        !matches!(self, Self::Held(_) | Self::Discard(_) | Self::Resume(_))
+        !matches!(self, Self::Automatic(_) | Self::Held(_) | Self::Discard(_) | Self::Resume(_))
     }
 
     fn run(
@@ -121,7 +110,7 @@ impl Noun for SnapshotVerb {
             Self::Inspect(args) => inspect::run(options, args, terminal).map(CommandOutput::from),
             Self::List(args) => list::run(options, args).map(CommandOutput::from),
             Self::Check(args) => check::run(options, args, terminal).map(CommandOutput::from),
-            Self::Restore(args) => restore::run(args, terminal).map(CommandOutput::from),
+            Self::Automatic(verb) => verb.run(options, terminal, out),
             Self::Held(read) => held::list(options, *read).map(CommandOutput::from),
             Self::Discard(DiscardArgs { contacts, consent, .. }) => {
                 held::decide(ChangeFlow { options, consent, terminal, out }, Some(contacts))

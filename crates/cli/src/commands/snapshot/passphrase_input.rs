@@ -1,13 +1,18 @@
-//! The passphrase that seals the CA key or encrypts a whole backup.
+//! The passphrase or recovery key that encrypts a backup and seals its CA key.
 
 use std::io::ErrorKind;
 use std::path::Path;
 
+use backup::{BackupReader, Content, Summary};
+use client::{ClientError, ExportedKey};
 use i18n::tr;
 use proto::files;
 use proto::passphrase::{BYTES, normalise, read_line};
 
+use super::progress::TerminalProgress;
+use crate::connection::ClusterConnection;
 use crate::failure::{ErrorCode, Failure};
+use crate::options::Options;
 use crate::terminal::Terminal;
 
 fn refused(why: String) -> Failure {
@@ -22,16 +27,6 @@ fn refused(why: String) -> Failure {
 fn missing(why: String) -> Failure {
     let remedy = tr!("passphrase-missing-remedy");
     Failure::new(ErrorCode::Passphrase, tr!("passphrase-missing"), why, remedy)
-}
-
-/// The error for a wrong passphrase.
-pub(super) fn wrong_passphrase(path: &Path) -> Failure {
-    Failure::new(
-        ErrorCode::Passphrase,
-        tr!("file-read-failed", file = path.display()),
-        tr!("passphrase-wrong-cause"),
-        tr!("passphrase-wrong-remedy"),
-    )
 }
 
 fn interrupted() -> Failure {
@@ -53,32 +48,70 @@ pub(super) enum PassphraseUse {
     Backup,
 }
 
-/// Obtains an existing passphrase from `file`, the file named in the environment, or a prompt, in
-/// that order.
-pub(super) fn obtain_existing(
-    purpose: PassphraseUse,
+/// Reads the passphrase from `file`, or else from the file named in the environment, if any.
+pub(super) fn given(file: Option<&Path>) -> Result<Option<String>, Failure> {
+    let variable = std::env::var_os(PASSPHRASE_FILE_VARIABLE).filter(|name| !name.is_empty());
+    file.or(variable.as_deref().map(Path::new)).map(from_file).transpose()
+}
+
+/// Returns the given passphrase of a clear-text backup's CA key, or prompts for it.
+pub(super) fn for_ca_key(
     file: Option<&Path>,
     terminal: &mut dyn Terminal,
 ) -> Result<String, Failure> {
-    match file {
-        Some(file) => from_file(file),
-        None => match from_environment()? {
-            Some(passphrase) => Ok(passphrase),
-            None => prompt_passphrase(terminal, purpose, false),
-        },
-    }
+    given(file)?.map_or_else(|| prompt_passphrase(terminal, PassphraseUse::CaKey, false), Ok)
 }
 
-/// Reads the passphrase from the file named in the environment, if any.
-pub(super) fn from_environment() -> Result<Option<String>, Failure> {
-    match std::env::var_os(PASSPHRASE_FILE_VARIABLE).filter(|name| !name.is_empty()) {
-        None => Ok(None),
-        Some(name) => from_file(Path::new(&name)).map(Some),
+/// Requests the cluster's recovery key, which the node audits. The inner error is the cluster's.
+pub(super) fn export_recovery_key(
+    connection: &ClusterConnection,
+    reason: Option<&str>,
+) -> Result<Result<ExportedKey, ClientError>, Failure> {
+    connection.request(|client| async move {
+        let request = client.new_request().await;
+        Ok::<_, Failure>(client.export_recovery_key(None, request, reason).await)
+    })
+}
+
+/// Verifies a backup, and returns its summary with the passphrase if it is encrypted.
+///
+/// Without a given passphrase, tries the recovery key of the cluster that `options` name, if there is
+/// one, and then prompts.
+pub(super) fn verify(
+    reader: &mut BackupReader<'_>,
+    content: Content,
+    file: Option<&Path>,
+    options: &Options,
+    terminal: &mut dyn Terminal,
+) -> Result<(Summary, Option<String>), Failure> {
+    let is_encrypted = reader.is_encrypted();
+    let mut attempt = |passphrase: Option<String>, terminal: &mut dyn Terminal| {
+        let summary =
+            reader.verify(content, passphrase.as_deref(), &mut TerminalProgress(terminal));
+        summary.map(|summary| (summary, passphrase)).map_err(Failure::from)
+    };
+    if !is_encrypted {
+        return attempt(None, terminal);
     }
+    if let Some(passphrase) = given(file)? {
+        return attempt(Some(passphrase), terminal);
+    }
+    if let Ok(connection) = ClusterConnection::open(options) {
+        let exported = export_recovery_key(&connection, None)?.map_err(Failure::from);
+        match exported.map(|exported| attempt(Some(exported.key), terminal)) {
+            Ok(Err(failure)) if failure.code == ErrorCode::Passphrase && terminal.is_attended() => {
+                terminal.say(&failure.why);
+            }
+            Ok(result) => return result,
+            Err(Failure { why, .. }) => terminal.say(&tr!("backup-key-unavailable", why)),
+        }
+    }
+    let entered = prompt_passphrase(terminal, PassphraseUse::Backup, false)?;
+    attempt(Some(entered), terminal)
 }
 
 /// Reads the passphrase from the first line of a file.
-pub(super) fn from_file(path: &Path) -> Result<String, Failure> {
+fn from_file(path: &Path) -> Result<String, Failure> {
     match files::open(path).and_then(read_line) {
         Ok(line) => validate_passphrase(line),
         Err(error) if error.kind() == ErrorKind::InvalidData => Err(wrong_encoding()),
@@ -94,7 +127,7 @@ fn wrong_encoding() -> Failure {
 /// Normalises the passphrase for a new backup. Rejects control characters, which could not be
 /// retyped from a paper copy.
 pub(super) fn normalise_new_passphrase(entered: &str) -> Result<String, Failure> {
-    let passphrase = normalise(entered);
+    let passphrase = backup::passphrase::normalise(entered)?;
     // UTF-32, and UTF-16 without a byte-order mark, decode as control characters.
     match passphrase.chars().any(|c| c.is_control() && c != '\t') {
         true => Err(wrong_encoding()),

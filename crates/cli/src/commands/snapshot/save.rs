@@ -1,47 +1,48 @@
 //! `quorumcall snapshot save`.
 
+mod incremental;
+mod single_file;
+
 use std::num::NonZeroUsize;
-use std::path::{Path, PathBuf};
-use std::time::{Duration, Instant};
+use std::path::PathBuf;
+use std::time::Duration;
 
 use acd::text::Label;
+use backup::{Archive, Keys, Retention, SavedList, Summary};
 use clap::Args;
+use client::ClientError;
 use i18n::tr;
-use proto::backup::{BadBackup, Reader};
-use proto::encrypted::Encrypter;
 use proto::files;
 use proto::record_gaps::RecordGaps;
-use proto::stored::v1::backup_item::Item;
 use rustix::fs::{OFlags, fcntl_getfl, fstat, stat};
 
-use super::archive::Archive;
-use super::file::{self, BackupSummary, Verification, Verifier};
-use super::incremental::Increment;
+use self::incremental::NodeSource;
+use self::single_file::save_file;
 use super::passphrase_input::{self, PassphraseUse};
+use super::progress::TerminalProgress;
 use super::scratch::ScratchDir;
-use crate::bucket::temporary_failed;
+use super::summary::{self, Verification};
 use crate::commands::customer::export_erasure_list;
 use crate::connection::ClusterConnection;
 use crate::failure::{CommandOutput, ErrorCode, Failure};
 use crate::options::Options;
 use crate::options::values::parse_reason;
-use crate::output::file::{OutputFile, keep_stdout_for_data};
+use crate::output::file::keep_stdout_for_data;
 use crate::output::print;
 use crate::terminal::Terminal;
 
 /// The interval between progress messages while a backup is saved.
-pub(super) const PROGRESS_INTERVAL: Duration = Duration::from_secs(2);
+const PROGRESS_INTERVAL: Duration = Duration::from_secs(2);
 
 /// Arguments of `quorumcall snapshot save`.
 #[derive(Debug, Args)]
 pub struct SaveArgs {
-    /// Output file, `-` for standard output, or `s3://BUCKET/PREFIX`, which implies `--encrypt`. A
-    /// new file is readable only by its owner.
+    /// Output file, `-` for standard output, an existing directory, or `s3://BUCKET/PREFIX`. A new
+    /// file is readable only by its owner.
     #[arg(value_name = "FILE")]
     pub file: PathBuf,
-    /// File whose first line is the passphrase that protects the CA key. Default: the file named by
-    /// QUORUMCALL_PASSPHRASE_FILE, or a prompt. With neither a file nor a terminal, the key is
-    /// omitted.
+    /// File whose first line is the passphrase that encrypts the backup. Default: the file named by
+    /// QUORUMCALL_PASSPHRASE_FILE, or else the cluster's recovery key.
     #[arg(long, value_name = "FILE")]
     pub passphrase_file: Option<PathBuf>,
     /// Omit the CA key. All identities must then be reissued after a restore.
@@ -51,13 +52,18 @@ pub struct SaveArgs {
     /// a rejected backup names the ranges.
     #[arg(long, value_name = "RANGES", value_parser = parse_gaps)]
     pub without_records: Option<RecordGaps>,
-    /// Encrypt the entire backup with the passphrase; it cannot be read without it.
+    /// Prompt for a passphrase in a terminal, instead of using the recovery key.
     #[arg(long)]
     pub encrypt: bool,
-    /// After a verified upload to S3, keep only this many backups of the cluster. Default: all.
+    /// Leave customers' data and secrets unencrypted. A passphrase then protects only the CA key.
+    #[arg(long, conflicts_with = "encrypt")]
+    pub clear_text: bool,
+    /// After a verified backup, keep only this many of the cluster's backups in the directory or S3
+    /// location. Default: all.
     #[arg(long, value_name = "COUNT")]
     pub keep: Option<NonZeroUsize>,
-    /// Upload only the records and audio that the S3 location lacks. Needs feature level 6.
+    /// Write only the records and audio that the directory or S3 location lacks. Needs feature
+    /// level 6.
     #[arg(long)]
     pub incremental: bool,
     /// Overwrite the file if it exists.
@@ -87,296 +93,192 @@ pub(super) fn run(
     args: &SaveArgs,
     terminal: &mut dyn Terminal,
 ) -> Result<CommandOutput, Failure> {
-    let SaveArgs { file: path, passphrase_file, without_authority, keep, force, reason, .. } = args;
-    let archive = Archive::open_prefix(path)?;
-    if (keep.is_some() || args.incremental) && archive.is_none() {
-        return Err(Failure::new(
-            ErrorCode::InvalidArgument,
-            tr!("backup-not-created"),
-            if args.incremental {
-                tr!("s3-incremental-without-s3")
-            } else {
-                tr!("s3-keep-without-s3")
-            },
-            tr!("s3-url-remedy"),
-        ));
-    }
-    let encrypt = args.encrypt || archive.is_some();
-    let needs_no_passphrase = *without_authority && !encrypt;
-    if needs_no_passphrase && passphrase_file.is_some() {
-        return Err(Failure::new(
-            ErrorCode::InvalidArgument,
-            tr!("backup-not-created"),
-            tr!("backup-passphrase-unused-cause"),
-            tr!("backup-passphrase-unused-remedy"),
-        ));
-    }
-    if files::is_stdout(path) && is_stdout_closed() {
-        return Err(Failure::new(
-            ErrorCode::Output,
-            tr!("backup-not-created"),
-            tr!("backup-stdout-closed"),
-            tr!("backup-terminal-remedy"),
-        ));
-    }
-    // Check this before prompting for a passphrase.
-    if files::would_overwrite(path) && !force {
-        return Err(Failure::new(
-            ErrorCode::FileExists,
-            tr!("backup-not-created"),
-            tr!("backup-file-exists", file = path.display()),
-            tr!("backup-file-exists-remedy"),
-        ));
-    }
-    let passphrase = match passphrase_file {
-        _ if needs_no_passphrase => None,
-        Some(path) => Some(passphrase_input::from_file(path)?),
-        None => match passphrase_input::from_environment()? {
-            Some(passphrase) => Some(passphrase),
-            None if encrypt => {
-                Some(passphrase_input::prompt_passphrase(terminal, PassphraseUse::Backup, true)?)
-            }
-            None if terminal.is_attended() => {
-                Some(passphrase_input::prompt_passphrase(terminal, PassphraseUse::CaKey, true)?)
-            }
-            None => {
-                // An unattended backup without the key is better than none.
-                terminal.say(tr!("backup-no-passphrase-warning"));
-                None
-            }
-        },
-    };
-    let passphrase =
-        passphrase.as_deref().map(passphrase_input::normalise_new_passphrase).transpose()?;
+    let path = &args.file;
+    let is_location =
+        backup::split_url(path)?.is_some() || (path.is_dir() && !files::is_dash(path));
+    let archive = is_location.then(|| Archive::open_location(path)).transpose()?;
+    check_arguments(args, is_location)?;
+    let entered = entered_passphrase(args, terminal)?;
     let connection = ClusterConnection::open(options)?;
-    let reason = reason.as_ref().map(Label::as_str);
-    let encrypts = passphrase.as_deref().filter(|_| encrypt);
-    let seals = passphrase.as_deref().filter(|_| !without_authority);
+    let reason = args.reason.as_ref().map(Label::as_str);
+    let passphrase = match entered {
+        Some(entered) => Some(passphrase_input::normalise_new_passphrase(&entered)?),
+        None if args.clear_text => None,
+        None => Some(default_passphrase(&connection, reason, terminal)?),
+    };
+    let encrypts = passphrase.as_deref().filter(|_| !args.clear_text);
+    let seals = passphrase.as_deref().filter(|_| !args.without_authority);
     let lost = &args.without_records.clone().unwrap_or_default();
     let request = BackupRequest { connection: &connection, encrypts, seals, reason, lost };
-    let (summary, verification) = match archive.as_ref().zip(encrypts) {
-        None => save_file(request, path, terminal)?,
+    let saved = match archive.as_ref().zip(encrypts) {
+        None => save_file(request, path, terminal),
         Some((archive, passphrase)) => {
-            let stored = save_to_archive(request, archive, passphrase, args.incremental, terminal)?;
-            (stored, Verification::ReadBack)
+            save_to_archive(request, archive, passphrase, args.incremental, terminal)
+                .map(|stored| (stored, Verification::ReadBack))
         }
     };
+    let (saved, verification) = saved.map_err(|failure| explain_no_quorum(&connection, failure))?;
     // The backup is good either way.
-    if let Err(Failure { why, .. }) = summary.record(verification, &connection, reason) {
+    if let Err(Failure { why, .. }) = summary::record(&saved, verification, &connection, reason) {
         terminal.say(&tr!("backup-verification-not-recorded", why));
     }
-    if seals.is_some() && !summary.has_ca_key() {
+    if seals.is_some() && !saved.authority {
         terminal.say(tr!("backup-ca-key-unavailable-warning"));
     }
-    summary.warn_of_defects(terminal);
-    if let Some((archive, keep)) = archive.zip(*keep) {
-        archive.expire(&summary.id, summary.taken_ms, keep, terminal)?;
+    summary::warn_of_defects(&saved, terminal);
+    if let Some((archive, keep)) = archive.zip(args.keep) {
+        let progress = &mut TerminalProgress(terminal);
+        archive.expire(&saved.id, saved.taken_ms, Retention::Count(keep), progress)?;
     }
-    Ok(keep_stdout_for_data(path, print(&summary, options.output)?.into(), terminal))
+    Ok(keep_stdout_for_data(path, print(&saved, options.output)?.into(), terminal))
+}
+
+/// Rejects the arguments that cannot work, before any prompt.
+fn check_arguments(args: &SaveArgs, is_location: bool) -> Result<(), Failure> {
+    let (path, invalid) = (&args.file, ErrorCode::InvalidArgument);
+    let (code, why, remedy) = if !is_location && (args.incremental || args.keep.is_some()) {
+        let option = if args.incremental { "--incremental" } else { "--keep" };
+        (invalid, tr!("backup-option-needs-location", option), tr!("s3-url-remedy"))
+    } else if is_location && args.clear_text {
+        (invalid, tr!("backup-location-is-encrypted").into(), tr!("backup-clear-text-remedy"))
+    } else if args.clear_text && args.without_authority && args.passphrase_file.is_some() {
+        (
+            invalid,
+            tr!("backup-passphrase-unused-cause").into(),
+            tr!("backup-passphrase-unused-remedy"),
+        )
+    } else if files::is_stdout(path) && is_stdout_closed() {
+        (ErrorCode::Output, tr!("backup-stdout-closed").into(), tr!("backup-terminal-remedy"))
+    } else if !is_location && files::would_overwrite(path) && !args.force {
+        let why = tr!("backup-file-exists", file = path.display());
+        (ErrorCode::FileExists, why, tr!("backup-file-exists-remedy"))
+    } else {
+        return Ok(());
+    };
+    Err(Failure::new(code, tr!("backup-not-created"), why, remedy))
+}
+
+/// Returns the passphrase that the user supplies, if any.
+fn entered_passphrase(
+    args: &SaveArgs,
+    terminal: &mut dyn Terminal,
+) -> Result<Option<String>, Failure> {
+    if args.clear_text && args.without_authority {
+        return Ok(None);
+    }
+    if let Some(given) = passphrase_input::given(args.passphrase_file.as_deref())? {
+        return Ok(Some(given));
+    }
+    if (args.clear_text || args.encrypt) && terminal.is_attended() {
+        let purpose = if args.clear_text { PassphraseUse::CaKey } else { PassphraseUse::Backup };
+        return passphrase_input::prompt_passphrase(terminal, purpose, true).map(Some);
+    }
+    if args.clear_text {
+        // An unattended backup without the key is better than none.
+        terminal.say(tr!("backup-no-passphrase-warning"));
+    }
+    Ok(None)
+}
+
+/// Returns the recovery key or, if no node can supply it, prompts for a passphrase.
+fn default_passphrase(
+    connection: &ClusterConnection,
+    reason: Option<&str>,
+    terminal: &mut dyn Terminal,
+) -> Result<String, Failure> {
+    let error = match passphrase_input::export_recovery_key(connection, reason)? {
+        Ok(exported) => {
+            terminal.say(&tr!("backup-uses-recovery-key", fingerprint = exported.fingerprint));
+            return Ok(exported.key);
+        }
+        Err(error) => error,
+    };
+    let why = match &error {
+        ClientError::Refused { code, .. } if code == "needs-upgrade" => {
+            tr!("backup-key-needs-upgrade").into()
+        }
+        // The CA key may be kept offline.
+        ClientError::Unavailable { .. } | ClientError::NotYet { .. }
+            if matches!(connection.has_quorum(), Ok(true)) =>
+        {
+            tr!("backup-key-unavailable", why = Failure::from_error(&error).why)
+        }
+        _ => return Err(explain_no_quorum(connection, error.into())),
+    };
+    if !terminal.is_attended() {
+        let remedy = tr!("backup-key-unavailable-remedy");
+        return Err(Failure::new(ErrorCode::Passphrase, tr!("backup-not-created"), why, remedy));
+    }
+    terminal.say(&why);
+    let entered = passphrase_input::prompt_passphrase(terminal, PassphraseUse::Backup, true)?;
+    passphrase_input::normalise_new_passphrase(&entered)
+}
+
+/// Replaces the nodes' errors, whose advice is meant for reads, if the cause is a lost quorum.
+fn explain_no_quorum(connection: &ClusterConnection, failure: Failure) -> Failure {
+    let may_lack_quorum =
+        matches!(failure.code, ErrorCode::Unavailable | ErrorCode::OutcomeUnknown);
+    if !may_lack_quorum || !matches!(connection.has_quorum(), Ok(false)) {
+        return failure;
+    }
+    let (why, remedy) = (tr!("backup-needs-quorum"), tr!("backup-needs-quorum-remedy"));
+    Failure::new(ErrorCode::Unavailable, tr!("backup-not-created"), why, remedy)
 }
 
 /// The source and protection of a new backup.
 #[derive(Clone, Copy)]
-pub(super) struct BackupRequest<'a> {
-    pub connection: &'a ClusterConnection,
+struct BackupRequest<'a> {
+    connection: &'a ClusterConnection,
     /// The passphrase for the whole backup.
     encrypts: Option<&'a str>,
     /// The passphrase for the CA key, which is otherwise omitted.
-    pub seals: Option<&'a str>,
-    pub reason: Option<&'a str>,
+    seals: Option<&'a str>,
+    reason: Option<&'a str>,
     /// The records that the backup may lack.
-    pub lost: &'a RecordGaps,
+    lost: &'a RecordGaps,
 }
 
-/// Receives a backup into a temporary directory, uploads it with its list, and verifies the upload.
+fn read_list(connection: &ClusterConnection) -> Result<SavedList, Failure> {
+    export_erasure_list(connection)?.parse().map_err(Failure::unexpected_response)
+}
+
+/// Stores a backup with its list. If no backup can be received, stores only the list.
 fn save_to_archive(
     request: BackupRequest<'_>,
     archive: &Archive,
     passphrase: &str,
     is_incremental: bool,
     terminal: &mut dyn Terminal,
-) -> Result<BackupSummary, Failure> {
-    let connection = request.connection;
-    let directory = ScratchDir::create(&std::env::temp_dir()).map_err(temporary_failed);
-    let saved = directory.and_then(|directory| {
-        let staged = directory.content();
-        if !is_incremental {
-            return Ok((save_file(request, &staged, terminal)?.0, None, directory));
-        }
-        let (summary, increment) =
-            Increment::receive(request, archive, passphrase, staged, terminal)?;
-        Ok((summary, Some(increment), directory))
-    });
-    if saved.is_err() {
+) -> Result<Summary, Failure> {
+    let (connection, cluster) =
+        (request.connection, request.connection.identity().cluster.as_str());
+    let saved = if is_incremental {
+        let keys = Keys::derive(passphrase, cluster);
+        NodeSource::save(request, archive, &keys, terminal)
+    } else {
+        save_staged_file(request, archive, passphrase, terminal)
+    };
+    if saved.as_ref().is_err_and(|failure| failure.code != ErrorCode::S3)
+        && let Ok(list) = read_list(connection)
+    {
         // The existing backups need the latest erasures. The command fails either way.
-        let _ = export_erasure_list(connection).and_then(|list| {
-            archive.append_list(&connection.identity().cluster, &list, passphrase)
-        });
+        let _ = archive.append_list(cluster, &list, passphrase, &mut ());
     }
-    let (summary, increment, directory) = saved?;
-    // The list goes first, so that no backup is stored without it.
-    let list = export_erasure_list(connection)?;
-    archive.store_list(&summary.id, summary.taken_ms, summary.epoch, &list, passphrase)?;
-    archive.mark_incomplete(&summary.id, summary.taken_ms, &summary.missing_records)?;
-    let stored = match increment {
-        None => archive.store(&directory.content(), &summary, passphrase, terminal)?,
-        Some(increment) => increment.store(archive, summary, passphrase, terminal)?,
-    };
-    archive.update_shared_list(&stored.id, stored.taken_ms, &list, passphrase)?;
-    Ok(stored)
+    saved
 }
 
-/// Receives a backup into a file or stream, and verifies it.
-fn save_file(
-    BackupRequest { connection, encrypts, seals, reason, lost }: BackupRequest<'_>,
-    path: &Path,
+/// Receives a single-file backup into a temporary directory, and uploads it.
+fn save_staged_file(
+    request: BackupRequest<'_>,
+    archive: &Archive,
+    passphrase: &str,
     terminal: &mut dyn Terminal,
-) -> Result<(BackupSummary, Verification), Failure> {
-    let mut to = BackupWriter::create(path, encrypts)?;
-    let mut backup = connection.request(|client| async move {
-        client.backup_without_records(seals, reason, lost).await
-    })?;
-    terminal.say(&tr!("backup-receiving", node = backup.endpoint()));
-    let mut download = BackupDownload::new(path);
-    // A stream cannot be read back, so the bytes are verified as they pass.
-    let mut verifier = to.output.output().is_direct().then(|| Verifier::new(path));
-    loop {
-        let (piece, sending) = connection.request(|_| async move {
-            let piece = backup.piece().await;
-            piece.map(|piece| (piece, backup))
-        })?;
-        backup = sending;
-        let Some(piece) = piece else { break };
-        download.push(&piece, terminal)?;
-        if let Some(verifier) = &mut verifier {
-            verifier.push(&piece)?;
-        }
-        to.write(&piece)?;
-    }
-    download.finish()?;
-    let (mut part, bytes) = to.finish()?;
-    let verification =
-        if verifier.is_some() { Verification::InTransit } else { Verification::ReadBack };
-    let summary = match verifier {
-        Some(verifier) => verifier.finish(bytes, encrypts.is_some())?,
-        None => {
-            // Verify the file on disk rather than the received bytes.
-            terminal.say(tr!("backup-verifying"));
-            file::read(path, part.read_back()?, || Ok(encrypts.unwrap_or_default().into()))?
-        }
-    };
-    // A node of release 0.1.5 does not notice that its oldest records are missing.
-    if !summary.missing_records.is_within(lost) {
-        let ranges = summary.missing_records.to_string();
-        return Err(Failure::new(
-            ErrorCode::BackupDamaged,
-            tr!("backup-not-created"),
-            tr!("backup-node-lacks-records", node = backup.endpoint()),
-            tr!("backup-node-lacks-records-remedy", ranges),
-        ));
-    }
-    part.publish()?;
-    Ok((summary, verification))
-}
-
-/// The backup being written, with optional encryption.
-struct BackupWriter {
-    output: OutputFile,
-    encrypter: Option<Encrypter>,
-    /// The encryption header, held back until data arrives so that a failed request writes nothing
-    /// to a pipe.
-    header: Vec<u8>,
-    /// Bytes written so far.
-    bytes: u64,
-}
-
-impl BackupWriter {
-    fn create(path: &Path, passphrase: Option<&str>) -> Result<Self, Failure> {
-        let output = OutputFile::create(path)?;
-        if output.output().is_terminal() {
-            return Err(Failure::new(
-                ErrorCode::InvalidArgument,
-                tr!("backup-not-created"),
-                tr!("backup-output-is-terminal"),
-                tr!("backup-terminal-remedy"),
-            ));
-        }
-        let started = passphrase.map(|passphrase| Encrypter::begin(passphrase.as_bytes()));
-        let (encrypter, header) =
-            started.transpose().map_err(|error| output.failed(error))?.unzip();
-        Ok(Self { output, encrypter, header: header.unwrap_or_default(), bytes: 0 })
-    }
-
-    fn write_raw(&mut self, bytes: &[u8]) -> Result<(), Failure> {
-        let header = std::mem::take(&mut self.header);
-        self.bytes += (header.len() + bytes.len()) as u64;
-        self.output.write(&header)?;
-        self.output.write(bytes)
-    }
-
-    fn write(&mut self, bytes: &[u8]) -> Result<(), Failure> {
-        match &mut self.encrypter {
-            None => self.write_raw(bytes),
-            Some(encrypter) => {
-                let ready = encrypter.push(bytes).map_err(|error| self.output.failed(error))?;
-                self.write_raw(&ready)
-            }
-        }
-    }
-
-    /// Writes the end of the backup. Returns the unpublished output and its size in bytes.
-    fn finish(mut self) -> Result<(OutputFile, u64), Failure> {
-        if let Some(encrypter) = self.encrypter.take() {
-            let end = encrypter.end().map_err(|error| self.output.failed(error))?;
-            self.write_raw(&end)?;
-        }
-        Ok((self.output, self.bytes))
-    }
-}
-
-/// Validates the incoming backup stream and reports progress.
-struct BackupDownload<'a> {
-    path: &'a Path,
-    reader: Reader,
-    bytes: u64,
-    records: (u64, u64),
-    reported_at: Instant,
-}
-
-impl<'a> BackupDownload<'a> {
-    fn new(path: &'a Path) -> Self {
-        let (reader, reported_at) = (Reader::new(), Instant::now());
-        Self { path, reader, bytes: 0, records: (0, 0), reported_at }
-    }
-
-    fn push(&mut self, piece: &[u8], terminal: &mut dyn Terminal) -> Result<(), Failure> {
-        self.bytes += piece.len() as u64;
-        let records = &mut self.records;
-        let pushed = self.reader.push(piece, |item| {
-            match item {
-                Item::Head(head) => records.1 = head.record_bytes,
-                Item::Records(bytes) => records.0 += bytes.len() as u64,
-                _ => {}
-            }
-            Ok::<_, BadBackup>(())
-        });
-        pushed.map_err(|why| file::damaged(self.path, &why.to_string()))?;
-        if self.reported_at.elapsed() >= PROGRESS_INTERVAL {
-            self.reported_at = Instant::now();
-            let megabytes = |bytes: u64| bytes / 1_000_000;
-            let (done, all) = self.records;
-            let text = tr!(
-                "backup-progress",
-                sum = megabytes(self.bytes),
-                done = megabytes(done),
-                all = megabytes(all)
-            );
-            terminal.say(&format!("  {text}"));
-        }
-        Ok(())
-    }
-
-    fn finish(self) -> Result<(), Failure> {
-        self.reader.finish().map_err(|why| file::damaged(self.path, &why.to_string()))
-    }
+) -> Result<Summary, Failure> {
+    let directory = ScratchDir::create(&std::env::temp_dir());
+    let directory = directory.map_err(backup::Error::temporary_failed)?;
+    let staged = directory.content();
+    let (summary, _) = save_file(request, &staged, terminal)?;
+    let file = files::open(&staged).map_err(|error| Failure::read_failed(&staged, &error))?;
+    let list = read_list(request.connection)?;
+    Ok(archive.save_file(&file, &summary, &list, passphrase, &mut TerminalProgress(terminal))?)
 }

@@ -44,7 +44,8 @@ fn second_backup_uploads_only_changes_and_restores_alone() {
     let original = it.objects();
     let second = it.save_incremental("3");
     assert!(uploaded(&second) < uploaded(&first) / 4, "{first} {second}");
-    assert_eq!(it.objects().difference(&original).count(), 1, "only the newest record file");
+    let [before, after] = [&first, &second].map(|summary| summary["segments"].as_u64().unwrap());
+    assert_eq!(it.objects().difference(&original).count() as u64, after - before);
     let urls = [&second, &first].map(|summary| summary["file"].as_str().unwrap());
     assert_eq!(it.urls(), [urls[0], urls[1], single.as_str()]);
     assert_eq!(it.run(&["inspect", urls[1]])["state_hash"], first["state_hash"]);
@@ -103,5 +104,5 @@ fn damage_is_repaired_and_an_earlier_passphrase_keeps_its_objects() {
 
     it.save("1");
     assert_eq!(it.objects(), BTreeSet::new());
-    assert_fails(&mut it.snapshot(&["save", "-", "--incremental"]), "applies only to S3");
+    assert_fails(&mut it.snapshot(&["save", "-", "--incremental"]), "only to a directory or S3");
 }

@@ -11,12 +11,11 @@ use std::io::{self, ErrorKind, Seek, Write};
 use std::os::unix::fs::DirBuilderExt;
 use std::path::{Path, PathBuf};
 
+use backup::{Bucket, BucketKey as Key, split_url};
 use hours::Day;
 use i18n::tr;
-use object_store::path::Path as Key;
 use proto::files::Output;
 
-use crate::bucket::{Bucket, split_url};
 use crate::failure::{ErrorCode, Failure};
 
 const MANIFEST_NAME: &str = "_manifest.json";
@@ -66,9 +65,9 @@ impl Destination {
             Self::S3 { bucket, prefix } => {
                 let objects = bucket.list_all(prefix)?;
                 let days = objects.iter().filter_map(|object| {
-                    let directory = object.location.prefix_match(prefix)?.next()?;
+                    let directory = object.prefix_match(prefix)?.next()?;
                     let day = parse_day_directory(directory.as_ref())?;
-                    (object.location == day_key(prefix, day)).then_some(day)
+                    (*object == day_key(prefix, day)).then_some(day)
                 });
                 Ok(days.collect())
             }
@@ -85,7 +84,7 @@ impl Destination {
                     read => read.map(Some).map_err(|error| Failure::read_failed(&path, &error)),
                 }
             }
-            Self::S3 { bucket, prefix } => bucket.get(&key_below(prefix, &[MANIFEST_NAME])),
+            Self::S3 { bucket, prefix } => Ok(bucket.get(&key_below(prefix, &[MANIFEST_NAME]))?),
         }
     }
 
@@ -96,9 +95,9 @@ impl Destination {
                 let written = Output::create_shared(&path).and_then(|it| it.commit_with(&content));
                 written.map_err(|error| Failure::write_failed(&path, &error))
             }
-            Self::S3 { bucket, prefix } => {
-                bucket.put(&key_below(prefix, &[MANIFEST_NAME]), content)?.into_result()
-            }
+            Self::S3 { bucket, prefix } => Ok(bucket
+                .put(&key_below(prefix, &[MANIFEST_NAME]), content.into())?
+                .into_result()?),
         }
     }
 
@@ -117,7 +116,7 @@ impl Destination {
                 let path = path.join(day_directory(day)).join(DAY_FILE_NAME);
                 File::open(&path).map_err(|error| Failure::read_failed(&path, &error))
             }
-            Self::S3 { bucket, prefix } => bucket.download(&day_key(prefix, day)),
+            Self::S3 { bucket, prefix } => Ok(bucket.download(&day_key(prefix, day))?),
         }
     }
 

@@ -1,40 +1,66 @@
-//! The keys and the encryption of an incremental backup's objects.
+//! The keys and the encryption of the objects that backups share.
 
-use std::io;
 use std::num::NonZeroU32;
 
-use proto::encrypted::ITERATIONS;
 use ring::aead::{AES_256_GCM, Aad, LessSafeKey, NONCE_LEN, Nonce, UnboundKey};
-use ring::rand::{SecureRandom, SystemRandom};
+use ring::rand::{SystemRandom, generate};
 use ring::{hmac, pbkdf2};
 
+use crate::Error;
+
 /// The keys that a cluster's backups share while the passphrase is unchanged.
-pub(super) struct ObjectKeys {
-    /// The key with which a node names objects.
-    pub name_key: Vec<u8>,
-    pub cipher: ObjectCipher,
+pub struct Keys {
+    pub(crate) cluster: String,
+    pub(crate) passphrase: String,
+    /// The key of the hash that names objects.
+    pub(crate) name_key: [u8; 16],
+    pub(crate) cipher: ObjectCipher,
 }
 
-impl ObjectKeys {
-    /// Derives the keys from a normalised passphrase. The random cluster id is the salt, so
-    /// concurrent jobs agree on the keys without a shared object.
+impl Keys {
+    /// Derives the keys from a normalised passphrase, which takes about 0.3 s unless it is a recovery
+    /// key. The random cluster id is the salt, so concurrent jobs agree without a shared object.
     pub fn derive(passphrase: &str, cluster: &str) -> Self {
-        let iterations = NonZeroU32::new(ITERATIONS).expect("the count is positive");
+        let iterations = crate::passphrase::iterations(passphrase);
+        let iterations = NonZeroU32::new(iterations).expect("the count is positive");
         let (salt, mut secret) = (format!("quorumcall-objects-{cluster}"), [0; 32]);
         let algorithm = pbkdf2::PBKDF2_HMAC_SHA256;
         pbkdf2::derive(algorithm, iterations, salt.as_bytes(), passphrase.as_bytes(), &mut secret);
         let secret = hmac::Key::new(hmac::HMAC_SHA256, &secret);
         let cipher = ObjectCipher::new(hmac::sign(&secret, b"content").as_ref());
+        let names = hmac::sign(&secret, b"names");
         Self {
-            name_key: hmac::sign(&secret, b"names").as_ref()[..16].to_vec(),
+            cluster: cluster.into(),
+            passphrase: passphrase.into(),
+            name_key: *names.as_ref().first_chunk().expect("SHA-256 is longer than the key"),
             cipher: cipher.expect("SHA-256 has the length of the key"),
         }
     }
+
+    /// Returns the keyed hash of `content`, as the name of an object.
+    pub fn name(&self, content: &[u8]) -> u128 {
+        proto::keyed_hash(u128::from_be_bytes(self.name_key), &[&b"content"[..], content].concat())
+    }
+
+    /// Encrypts an object, and binds it to its name.
+    pub fn encrypt(&self, name: u128, content: Vec<u8>) -> Result<Vec<u8>, Error> {
+        self.cipher.encrypt(name, content)
+    }
+
+    /// Returns `None` if the object is damaged, or has another name or key.
+    pub fn decrypt(&self, name: u128, object: Vec<u8>) -> Option<Vec<u8>> {
+        self.cipher.decrypt(name, object)
+    }
+}
+
+/// Returns bytes from the system's entropy source.
+pub(crate) fn random<const N: usize>() -> Result<[u8; N], Error> {
+    generate(&SystemRandom::new()).map(|bytes| bytes.expose()).map_err(Error::encryption_failed)
 }
 
 /// Encrypts objects with AES-256-GCM. An object is a random nonce, the ciphertext and the tag. Its
 /// name is the associated data, so one object cannot replace another.
-pub(super) struct ObjectCipher {
+pub(crate) struct ObjectCipher {
     key: LessSafeKey,
     pub key_bytes: Vec<u8>,
 }
@@ -46,14 +72,11 @@ impl ObjectCipher {
         Some(Self { key, key_bytes: key_bytes.to_vec() })
     }
 
-    pub fn encrypt(&self, name: u128, mut content: Vec<u8>) -> io::Result<Vec<u8>> {
-        let mut nonce = [0; NONCE_LEN];
-        let encrypted = SystemRandom::new().fill(&mut nonce).and_then(|()| {
-            let nonce = Nonce::assume_unique_for_key(nonce);
-            self.key.seal_in_place_append_tag(nonce, Aad::from(name.to_be_bytes()), &mut content)
-        });
-        encrypted.map_err(|error| io::Error::other(error.to_string()))?;
-        Ok([&nonce[..], &content].concat())
+    pub fn encrypt(&self, name: u128, mut content: Vec<u8>) -> Result<Vec<u8>, Error> {
+        let nonce = random::<NONCE_LEN>()?;
+        let (unique, name) = (Nonce::assume_unique_for_key(nonce), Aad::from(name.to_be_bytes()));
+        let tag = self.key.seal_in_place_separate_tag(unique, name, &mut content);
+        Ok([&nonce[..], &content, tag.map_err(Error::encryption_failed)?.as_ref()].concat())
     }
 
     /// Returns `None` if the object is damaged, or has another name or key.

@@ -1,4 +1,5 @@
-//! Orders a cluster's backups by its history. A backup is identified by the time when it was taken.
+//! Orders a cluster's backups by its history. A backup is identified by its position in the
+//! catalogue, which is normally its time.
 //!
 //! Each recovery or restore starts an epoch. A copy for a rehearsal is such an epoch too, and
 //! differs from a successor only in that the original continues to take backups.
@@ -14,8 +15,8 @@ const ENDED_AFTER_MS: u64 = 35 * 86_400_000;
 const SNAPSHOT_LAG_MS: u64 = 300_000;
 
 /// An epoch's place in the history. Both times are 0 for the first epoch.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(in crate::commands::snapshot) struct Epoch {
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Epoch {
     pub id: u64,
     /// The time of the data from which the epoch started.
     base_ms: u64,
@@ -34,7 +35,7 @@ impl Epoch {
         Self { id, base_ms: start_ms, start_ms }
     }
 
-    pub fn parse(text: &str) -> Option<Self> {
+    pub(crate) fn parse(text: &str) -> Option<Self> {
         let numbers: Option<Vec<u64>> = text.split('-').map(|it| it.parse().ok()).collect();
         let [id, base_ms, start_ms] = numbers?[..] else { return None };
         Some(Self { id, base_ms, start_ms })
@@ -137,17 +138,10 @@ impl History {
         let since = |series: &Series, from_ms: u64| {
             Vec::from_iter(series.backups.iter().copied().filter(|at_ms| *at_ms >= from_ms))
         };
-        // A renamed backup is in no series.
-        let own = self.series_of(taken_ms);
-        let start_ms = own.map_or(0, |own| own.epoch.start_ms);
-        let others =
-            self.main_line().into_iter().filter(|it| own.is_none_or(|own| own.epoch != it.epoch));
-        let all = own
-            .map(|own| since(own, taken_ms))
-            .into_iter()
-            .chain(others.map(|it| since(it, start_ms)));
-        let all: Vec<_> = all.filter(|backups| !backups.is_empty()).collect();
-        if all.is_empty() { vec![vec![taken_ms]] } else { all }
+        let Some(own) = self.series_of(taken_ms) else { return Vec::new() };
+        let others = self.main_line().into_iter().filter(|it| it.epoch != own.epoch);
+        let others = others.map(|it| since(it, own.epoch.start_ms)).filter(|it| !it.is_empty());
+        [since(own, taken_ms)].into_iter().chain(others).collect()
     }
 
     /// Returns the backups that expire if `keep` remain up to that of `taken_ms`, oldest first, and

@@ -3,9 +3,9 @@
 use std::collections::BTreeSet;
 use std::sync::{Arc, Mutex};
 
-use super::locked_bucket_tests::{MockBucket, start};
+use super::mock_bucket::{MockBucket, start};
 use super::*;
-use crate::terminal::StandardTerminal;
+use crate::archive::{ObjectId, Pool};
 
 const CLUSTER: &str = "0f";
 
@@ -24,38 +24,44 @@ impl Fixture {
         Self { archive, mock }
     }
 
-    fn insert(&self, key: &Key) {
-        self.mock.lock().unwrap().objects.insert(key.to_string(), 1);
+    fn pool(&self) -> Pool<'_> {
+        Pool::of_backups(&self.archive, CLUSTER)
     }
 
-    /// Performs a save up to its manifest.
-    fn upload(&self, taken_ms: u64, objects: &[ObjectId]) -> Result<(), Failure> {
-        let objects: BTreeSet<_> = objects.iter().copied().collect();
-        self.archive.reserve_objects(CLUSTER, taken_ms, &objects, Vec::new())?;
+    /// Performs a save up to its reference list.
+    fn upload(&self, taken_ms: u64, objects: &[ObjectId]) {
+        self.archive.put_marker(CLUSTER, taken_ms, FileKind::Pending, &mut ()).unwrap();
         for new in objects.iter().filter(|it| it.upload_ms == taken_ms) {
-            self.insert(&self.archive.object_key(CLUSTER, *new));
+            self.pool().upload(*new, vec![0], &mut ()).unwrap();
         }
-        self.archive.confirm_objects(CLUSTER, taken_ms, &objects)
+    }
+
+    fn try_save(&self, taken_ms: u64, objects: &[ObjectId]) -> Result<(), Error> {
+        self.upload(taken_ms, objects);
+        let objects: BTreeSet<_> = objects.iter().copied().collect();
+        self.pool().reserve(taken_ms, &objects, Vec::new(), &mut ())?;
+        self.pool().confirm(taken_ms, &objects)?;
+        self.archive.put_file(CLUSTER, taken_ms, FileKind::Manifest, vec![0], &mut ())
     }
 
     fn save(&self, taken_ms: u64, objects: &[ObjectId]) {
-        self.upload(taken_ms, objects).unwrap();
-        self.insert(&self.archive.backup_key(CLUSTER, taken_ms, true));
+        self.try_save(taken_ms, objects).unwrap();
     }
 
     /// Keeps one backup, while only the `locked` objects are under retention.
-    fn expire(&self, taken_ms: u64, locked: &[Key]) -> Result<(), Failure> {
+    fn expire(&self, taken_ms: u64, locked: &[String]) -> Result<Retained, Error> {
         let mut mock = self.mock.lock().unwrap();
-        mock.unlocked = mock.objects.keys().cloned().collect();
-        for key in locked {
-            mock.unlocked.remove(&key.to_string());
-        }
+        mock.unlocked = mock.objects.keys().filter(|key| !locked.contains(key)).cloned().collect();
         drop(mock);
-        self.archive.expire(CLUSTER, taken_ms, NonZeroUsize::MIN, &mut StandardTerminal)
+        self.archive.expire(CLUSTER, taken_ms, KEEP_ONE, &mut ())
     }
 
     fn names(&self) -> Vec<u128> {
-        self.archive.list_objects(CLUSTER).unwrap().objects.iter().map(|it| it.name).collect()
+        self.pool().list().unwrap().objects.iter().map(|it| it.name).collect()
+    }
+
+    fn reusable(&self) -> Vec<ObjectId> {
+        self.pool().reusable(&mut ()).unwrap().into_values().collect()
     }
 }
 
@@ -64,9 +70,9 @@ fn locked_backup_keeps_its_objects_and_locked_object_is_deleted_later() {
     let it = Fixture::new();
     it.save(1, &[object(1, 1), object(2, 1), object(3, 1)]);
     it.save(2, &[object(1, 1), object(4, 2)]);
-    it.expire(2, &[it.archive.backup_key(CLUSTER, 1, true)]).unwrap();
-    assert_eq!(it.names(), [1, 2, 3, 4]);
-    it.expire(2, &[it.archive.object_key(CLUSTER, object(2, 1))]).unwrap();
+    let retained = it.expire(2, &[FileKind::Manifest.name(CLUSTER, 1)]).unwrap();
+    assert_eq!((it.names(), retained.oldest_ms), (vec![1, 2, 3, 4], Some(1)));
+    it.expire(2, &[it.pool().object_name(object(2, 1))]).unwrap();
     assert_eq!(it.names(), [1, 2, 4]);
     it.expire(2, &[]).unwrap();
     assert_eq!(it.names(), [1, 4]);
@@ -77,16 +83,18 @@ fn unfinished_save_keeps_its_objects_for_a_day() {
     const NEXT_DAY_MS: u64 = 100_000_000;
     let it = Fixture::new();
     it.save(1, &[object(1, 1)]);
-    it.upload(2, &[object(1, 1), object(2, 2)]).unwrap();
+    it.upload(2, &[object(2, 2), object(5, 2)]);
     it.save(3, &[object(3, 3)]);
     it.expire(3, &[]).unwrap();
-    assert_eq!(it.names(), [1, 2, 3]);
-    assert!(it.archive.reusable_objects(CLUSTER).unwrap().contains(&object(2, 2)));
+    assert_eq!(it.names(), [2, 3, 5]);
+    assert!(it.reusable().contains(&object(2, 2)));
     it.save(NEXT_DAY_MS, &[object(2, 2)]);
     it.expire(NEXT_DAY_MS, &[]).unwrap();
     assert_eq!(it.names(), [2]);
-    // A save that outlasts its list cannot complete.
-    it.archive.confirm_objects(CLUSTER, 2, &[object(2, 2)].into()).unwrap_err();
+    // A save that outlasts its marker cannot complete.
+    let objects = [object(2, 2), object(5, 2)].into();
+    it.pool().reserve(2, &objects, Vec::new(), &mut ()).unwrap();
+    it.pool().confirm(2, &objects).unwrap_err();
 }
 
 #[test]
@@ -95,9 +103,9 @@ fn save_does_not_reuse_objects_that_a_concurrent_job_may_delete() {
     it.save(1, &[object(1, 1)]);
     it.save(2, &[object(2, 2)]);
     // The lock simulates a prune that has selected the object, but not yet deleted it.
-    it.expire(2, &[it.archive.object_key(CLUSTER, object(1, 1))]).unwrap();
-    assert_eq!(it.archive.reusable_objects(CLUSTER).unwrap(), [object(2, 2)].into());
-    assert_eq!(it.upload(3, &[object(1, 1)]).unwrap_err().code, ErrorCode::S3);
+    it.expire(2, &[it.pool().object_name(object(1, 1))]).unwrap();
+    assert_eq!(it.reusable(), [object(2, 2)]);
+    assert_eq!(it.try_save(3, &[object(1, 1)]).unwrap_err().kind, ErrorKind::S3);
 }
 
 #[test]
@@ -105,7 +113,7 @@ fn unreadable_list_stops_pruning() {
     let it = Fixture::new();
     it.save(1, &[object(1, 1)]);
     it.save(2, &[object(2, 2)]);
-    let list = it.archive.references_key(CLUSTER, 2).to_string();
+    let list = FileKind::References.name(CLUSTER, 2);
     it.mock.lock().unwrap().contents.get_mut(&list).unwrap()[5] ^= 1;
     assert!(it.expire(2, &[]).unwrap_err().what.contains(&list));
     it.mock.lock().unwrap().objects.remove(&list);
@@ -117,13 +125,13 @@ fn unreadable_list_stops_pruning() {
 fn missing_truncated_and_damaged_objects_are_not_reused() {
     let it = Fixture::new();
     it.save(1, &[1, 2, 3, 4].map(|name| object(name, 1)));
-    let key = |name| it.archive.object_key(CLUSTER, object(name, 1)).to_string();
+    let key = |name| it.pool().object_name(object(name, 1));
     it.mock.lock().unwrap().objects.remove(&key(1));
     it.mock.lock().unwrap().objects.insert(key(2), 0);
-    it.archive.mark_damaged(CLUSTER, object(3, 1)).unwrap();
-    assert_eq!(it.archive.reusable_objects(CLUSTER).unwrap(), [object(4, 1)].into());
+    it.pool().mark_damaged(object(3, 1), &mut ());
+    assert_eq!(it.reusable(), [object(4, 1)]);
     it.save(2, &[object(4, 1)]);
     it.expire(2, &[]).unwrap();
     assert_eq!(it.names(), [4]);
-    assert!(it.archive.list_objects(CLUSTER).unwrap().damaged.is_empty());
+    assert!(it.pool().list().unwrap().damaged.is_empty());
 }

@@ -9,8 +9,7 @@ use std::sync::{Arc, Mutex};
 use data_encoding::BASE64;
 use md5::{Digest, Md5};
 
-use super::*;
-use crate::terminal::StandardTerminal;
+use crate::{Archive, Bucket, BucketKey, S3Settings, Storage};
 
 const NO_SUCH_KEY: &str = "NoSuchKey";
 
@@ -22,8 +21,10 @@ pub(super) struct MockBucket {
     pub contents: BTreeMap<String, Vec<u8>>,
     /// The objects whose retention has ended.
     pub unlocked: BTreeSet<String>,
+    /// The objects that are listed but cannot be read, as in Glacier.
+    pub archived: BTreeSet<String>,
+    pub is_deletion_denied: bool,
     uploaded_bytes: usize,
-    is_deletion_denied: bool,
 }
 
 impl MockBucket {
@@ -43,13 +44,18 @@ impl MockBucket {
         let has_md5 = headers.get("content-md5") == Some(&BASE64.encode(&Md5::digest(body)))
             && headers["authorization"].contains("content-md5");
         match method {
+            "GET" if self.archived.contains(key) => return Err("InvalidObjectState"),
             "GET" if !key.is_empty() => {
                 let content = self.contents.get(key).filter(|_| self.objects.contains_key(key));
                 return content.cloned().ok_or(NO_SUCH_KEY);
             }
             "GET" => {
                 let mut list = String::new();
-                for (key, size) in &self.objects {
+                let prefix = query.split('&').find_map(|pair| pair.strip_prefix("prefix="));
+                let prefix = prefix.unwrap_or_default().replace("%2F", "/");
+                let is_listed =
+                    |key: &str| key.strip_prefix(&prefix).is_some_and(|it| !it.contains('/'));
+                for (key, size) in self.objects.iter().filter(|(key, _)| is_listed(key)) {
                     list += &format!(
                         "<Contents><Key>{key}</Key><Size>{size}</Size>\
                          <LastModified>2027-01-01T00:00:00Z</LastModified></Contents>"
@@ -75,7 +81,8 @@ impl MockBucket {
     }
 }
 
-pub(super) fn start() -> (Archive, Arc<Mutex<MockBucket>>) {
+/// Starts a mock, and returns its endpoint.
+fn serve() -> (String, Arc<Mutex<MockBucket>>) {
     let listener = TcpListener::bind("127.0.0.1:0").unwrap();
     let endpoint = format!("http://{}", listener.local_addr().unwrap());
     let mock = Arc::<Mutex<MockBucket>>::default();
@@ -86,18 +93,40 @@ pub(super) fn start() -> (Archive, Arc<Mutex<MockBucket>>) {
             let mut body =
                 vec![0; headers.get("content-length").map_or(0, |it| it.parse().unwrap())];
             stream.read_exact(&mut body).unwrap();
+            let mut range = String::new();
             let (status, content) = match served.lock().unwrap().respond(&line, &headers, &body) {
+                Ok(content) if headers.get("range").is_some_and(|range| range == "bytes=0-0") => {
+                    range = format!("Content-Range: bytes 0-0/{}\r\n", content.len());
+                    (206, content[..1].to_vec())
+                }
                 Ok(content) => (200, content),
                 Err(NO_SUCH_KEY) => (404, Vec::new()),
                 Err(code) => (403, format!("<Error><Code>{code}</Code></Error>").into_bytes()),
             };
             let head = format!(
-                "HTTP/1.1 {status} -\r\nETag: 1\r\nContent-Length: {}\r\nConnection: close\r\n\r\n",
+                "HTTP/1.1 {status} -\r\nETag: 1\r\n{range}Content-Length: {}\r\nConnection: close\r\n\r\n",
                 content.len()
             );
             stream.get_mut().write_all(&[head.into_bytes(), content].concat()).unwrap();
         }
     });
+    (endpoint, mock)
+}
+
+pub(super) fn settings(endpoint: String) -> S3Settings {
+    let access_key = Some(("test".into(), "test".into()));
+    S3Settings { url: "s3://retention".into(), endpoint: Some(endpoint), region: None, access_key }
+}
+
+/// Starts a mock, and opens it as a node does.
+pub(super) fn start_with_settings() -> (Archive, Arc<Mutex<MockBucket>>) {
+    let (endpoint, mock) = serve();
+    (Archive::s3(&settings(endpoint)).unwrap(), mock)
+}
+
+/// Starts a mock, and opens it as the command line does.
+pub(super) fn start() -> (Archive, Arc<Mutex<MockBucket>>) {
+    let (endpoint, mock) = serve();
     let variables = [
         ("AWS_ENDPOINT_URL", endpoint.as_str()),
         ("AWS_ALLOW_HTTP", "true"),
@@ -109,78 +138,5 @@ pub(super) fn start() -> (Archive, Arc<Mutex<MockBucket>>) {
     ];
     let variables = variables.map(|(name, value)| (name.to_owned(), value.to_owned()));
     let bucket = Bucket::with_variables("retention", variables.into()).unwrap();
-    (Archive { bucket, prefix: Key::default(), object: None }, mock)
-}
-
-#[test]
-fn every_part_has_a_signed_checksum() {
-    let ((archive, mock), file) = (start(), tempfile::tempfile().unwrap());
-    file.set_len(9 << 20).unwrap();
-    archive.bucket.upload(&archive.key("large"), &file).unwrap();
-    assert_eq!(mock.lock().unwrap().objects["large"], 9 << 20);
-}
-
-#[test]
-fn expiry_skips_locked_backups_but_reports_missing_permissions() {
-    let (archive, mock) = start();
-    let names = [1, 2, 3, 4].map(|taken_ms| format_name(taken_ms, "0f"));
-    mock.lock().unwrap().objects = names.iter().map(|name| (name.clone(), 1)).collect();
-    mock.lock().unwrap().unlocked.insert(names[1].clone());
-    let expire = || archive.expire("0f", 4, NonZeroUsize::MIN, &mut StandardTerminal);
-    expire().unwrap();
-    assert!(archive.list(None).unwrap().iter().map(|it| it.taken_ms).eq([4, 3, 1]));
-    mock.lock().unwrap().is_deletion_denied = true;
-    assert!(expire().unwrap_err().why.contains("AccessDenied"));
-}
-
-#[test]
-fn lists_are_never_replaced_and_expire_after_their_backups() {
-    const NOW_MS: u64 = 100_000_000;
-    let (archive, mock) = start();
-    let kept = ["0f.erased".to_owned(), format_name(NOW_MS, "0f")];
-    let unused = ["0f.5.erased", "0f.6.erased", "0f.6.1-0-0.epoch"].map(str::to_owned);
-    mock.lock().unwrap().objects = kept.iter().chain(&unused).map(|it| (it.clone(), 0)).collect();
-    archive.store_list("0f", NOW_MS, Epoch::default(), "", "a long passphrase").unwrap();
-    let own = ["0f.100000000.0-0-0.epoch", "0f.100000000.erased"].map(str::to_owned);
-    mock.lock().unwrap().unlocked = unused.iter().chain(&own).cloned().collect();
-    archive.expire("0f", NOW_MS, NonZeroUsize::MIN, &mut StandardTerminal).unwrap();
-    assert!(mock.lock().unwrap().objects.keys().eq(own.iter().chain(&kept)));
-}
-
-#[test]
-fn missing_shared_list_is_written_and_unreadable_one_is_reported() {
-    let (archive, mock) = start();
-    let names = [format_name(20, "0f"), format_name(30, "0f"), "0f.30.1-0-0.epoch".to_owned()];
-    mock.lock().unwrap().objects = names.map(|name| (name, 0)).into();
-    archive.update_shared_list("0f", 30, "", "a long passphrase").unwrap();
-    assert!(mock.lock().unwrap().objects.contains_key("0f.erased"));
-    // The mock rejects the download of a locked object.
-    let failure = archive.update_shared_list("0f", 30, "", "a long passphrase").unwrap_err();
-    assert_eq!(failure.code, ErrorCode::S3);
-}
-
-#[test]
-fn shared_list_comes_only_from_the_main_line() {
-    let (archive, mock) = start();
-    let markers = ["0f.30.1-0-0.epoch", "0f.40.7-20-25.epoch"].map(str::to_owned);
-    let names = markers.into_iter().chain([30, 40].map(|taken_ms| format_name(taken_ms, "0f")));
-    mock.lock().unwrap().objects = names.map(|name| (name, 0)).collect();
-    for (taken_ms, is_written) in [(40, false), (30, true)] {
-        archive.update_shared_list("0f", taken_ms, "", "a long passphrase").unwrap();
-        assert_eq!(mock.lock().unwrap().objects.contains_key("0f.erased"), is_written);
-    }
-}
-
-#[test]
-fn incomplete_backup_expires_no_backup_with_more_records() {
-    let (archive, mock) = start();
-    let names = [1, 2, 3, 4].map(|taken_ms| format_name(taken_ms, "0f"));
-    mock.lock().unwrap().objects = names.iter().map(|name| (name.clone(), 1)).collect();
-    mock.lock().unwrap().unlocked = names.into_iter().collect();
-    for (taken_ms, gaps) in [(2, "0-9"), (3, "1-20"), (4, "0-20")] {
-        let gaps = proto::record_gaps::RecordGaps::parse(gaps).unwrap();
-        archive.mark_incomplete("0f", taken_ms, &gaps).unwrap();
-    }
-    archive.expire("0f", 4, NonZeroUsize::MIN, &mut StandardTerminal).unwrap();
-    assert!(archive.list(None).unwrap().iter().map(|it| it.taken_ms).eq([4, 2, 1]));
+    (Archive::new(Storage::s3(bucket, BucketKey::default())), mock)
 }
