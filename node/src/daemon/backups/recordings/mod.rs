@@ -98,7 +98,7 @@ async fn run_pass(location: Arc<Location>, times: BackupTimes) -> Result<PassOut
     worker::run(Priority::Background, move |worker| {
         let (scheduler, archive) = (&location.scheduler, location.open()?);
         let keys = scheduler.keys(&scheduler.ca()?);
-        let objects = RecordingObjects::new(archive.storage(), keys, &scheduler.cluster);
+        let objects = RecordingObjects::new(archive.storage(), &keys, &scheduler.cluster);
         let days = objects.days()?;
         if !uploads && days.is_empty() {
             return Ok(PassOutcome::default());
