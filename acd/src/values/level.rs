@@ -330,3 +330,8 @@ pub const MAIL_DESCENT: u32 = 7;
 pub const CHANNEL_TARGETS: u32 = 7;
 /// The feature level from which an expired calendar stops campaigns.
 pub const CALENDAR_EXPIRY: u32 = 7;
+/// The feature level from which nodes take backups on a schedule, and upload them off-site.
+pub const AUTOMATIC_BACKUPS: u32 = 7;
+/// The feature level from which the cluster chooses holders of recordings, and the removal of a node
+/// waits for their last copy.
+pub const DEFAULT_HOLDERS: u32 = 7;

@@ -2289,6 +2289,493 @@ pub mod announcements_server {
         const NAME: &'static str = SERVICE_NAME;
     }
 }
+/// A request for the status of the backups.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct GetBackupStatusRequest {
+    /// Whether the response must reflect everything committed before the call.
+    #[prost(bool, tag = "1")]
+    pub linearizable: bool,
+    /// Whether to fill `history` and `checks`.
+    #[prost(bool, tag = "2")]
+    pub with_history: bool,
+}
+/// The status of the backups.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct BackupStatus {
+    /// Required.
+    #[prost(message, optional, tag = "1")]
+    pub freshness: ::core::option::Option<Freshness>,
+    /// Whether the cluster's feature level has automatic backups. Otherwise the following fields are empty.
+    #[prost(bool, tag = "2")]
+    pub is_enabled: bool,
+    /// Every member, by id.
+    #[prost(message, repeated, tag = "3")]
+    pub nodes: ::prost::alloc::vec::Vec<NodeBackupStatus>,
+    /// The off-site destination, without its secret. Absent if there is none.
+    #[prost(message, optional, tag = "4")]
+    pub off_site: ::core::option::Option<super::super::stored::v1::OffSiteBackups>,
+    /// Whether the destination's secret is stored.
+    #[prost(bool, tag = "5")]
+    pub has_secret: bool,
+    /// The node that writes the off-site backups.
+    #[prost(uint64, optional, tag = "6")]
+    pub uploader: ::core::option::Option<u64>,
+    /// Absent until a node has reported or exported the key.
+    #[prost(message, optional, tag = "7")]
+    pub key: ::core::option::Option<super::super::stored::v1::RecoveryKeyState>,
+    /// Empty if the backups protect the centre.
+    #[prost(message, repeated, tag = "8")]
+    pub problems: ::prost::alloc::vec::Vec<BackupProblem>,
+    /// About two backups a day, oldest first.
+    #[prost(message, repeated, tag = "9")]
+    pub history: ::prost::alloc::vec::Vec<super::super::stored::v1::SavedBackup>,
+    /// Restore checks, oldest first.
+    #[prost(message, repeated, tag = "10")]
+    pub checks: ::prost::alloc::vec::Vec<super::super::stored::v1::RestoreCheck>,
+    /// The time by which the automatic backups that exist now will have expired, if backups continue. Absent without any.
+    #[prost(uint64, optional, tag = "11")]
+    pub expire_by_ms: ::core::option::Option<u64>,
+}
+/// The backups on a node's own disk.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct NodeBackupStatus {
+    /// The node.
+    #[prost(uint64, tag = "1")]
+    pub node: u64,
+    /// Its site.
+    #[prost(string, tag = "2")]
+    pub site: ::prost::alloc::string::String,
+    /// Whether the site is down or the node is being retired, so that no backup is expected.
+    #[prost(bool, tag = "3")]
+    pub is_inactive: bool,
+    /// Absent until the node has reported.
+    #[prost(message, optional, tag = "4")]
+    pub backups: ::core::option::Option<super::super::stored::v1::NodeBackups>,
+}
+/// A reason why the backups may not restore the centre.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct BackupProblem {
+    /// The kind of its alarm, such as `backup-old`.
+    #[prost(string, tag = "1")]
+    pub kind: ::prost::alloc::string::String,
+    /// A node's id or `off-site`. Empty if the problem concerns the whole centre.
+    #[prost(string, tag = "2")]
+    pub subject: ::prost::alloc::string::String,
+    /// The text of its alarm, in English.
+    #[prost(string, tag = "3")]
+    pub text: ::prost::alloc::string::String,
+    /// Whether the problem has lasted long enough for an alarm.
+    #[prost(bool, tag = "4")]
+    pub is_alarm: bool,
+}
+/// A command about automatic backups.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct SubmitBackupRequest {
+    /// Required.
+    #[prost(message, optional, tag = "1")]
+    pub request: ::core::option::Option<super::super::stored::v1::Request>,
+    /// The reason, 1-200 bytes. Absent if none was given.
+    #[prost(string, optional, tag = "2")]
+    pub reason: ::core::option::Option<::prost::alloc::string::String>,
+    /// Required: `start`, `confirm_key` or `delete_destination`.
+    #[prost(message, optional, tag = "3")]
+    pub command: ::core::option::Option<super::super::stored::v1::BackupCommand>,
+}
+/// A request to store the secret access key of the off-site destination.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct SetBackupSecretRequest {
+    /// Required.
+    #[prost(message, optional, tag = "1")]
+    pub request: ::core::option::Option<super::super::stored::v1::Request>,
+    /// The reason, 1-200 bytes. Absent if none was given.
+    #[prost(string, optional, tag = "2")]
+    pub reason: ::core::option::Option<::prost::alloc::string::String>,
+    /// The revision of the destination that the secret is for.
+    #[prost(uint64, tag = "3")]
+    pub revision: u64,
+    /// Required: 1-1,024 bytes without control characters.
+    #[prost(message, optional, tag = "4")]
+    pub secret: ::core::option::Option<BackupSecret>,
+}
+/// Text that must not reach a log.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+#[prost(skip_debug)]
+pub struct BackupSecret {
+    /// The text.
+    #[prost(string, tag = "1")]
+    pub value: ::prost::alloc::string::String,
+}
+/// A request for the recovery key.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ExportRecoveryKeyRequest {
+    /// Required.
+    #[prost(message, optional, tag = "1")]
+    pub request: ::core::option::Option<super::super::stored::v1::Request>,
+    /// The reason, 1-200 bytes. Absent if none was given.
+    #[prost(string, optional, tag = "2")]
+    pub reason: ::core::option::Option<::prost::alloc::string::String>,
+}
+/// The recovery key.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ExportRecoveryKeyResponse {
+    /// Required. The answer to the command that writes the audit entry.
+    #[prost(message, optional, tag = "1")]
+    pub answer: ::core::option::Option<Answer>,
+    /// The key in groups, for printing. Absent unless the command was committed.
+    #[prost(message, optional, tag = "2")]
+    pub key: ::core::option::Option<BackupSecret>,
+    /// The key's fingerprint, for `confirm_key`. Empty without `key`.
+    #[prost(string, tag = "3")]
+    pub fingerprint: ::prost::alloc::string::String,
+}
+/// A request to test the stored off-site destination.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct TestBackupDestinationRequest {}
+/// A successful test.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct TestBackupDestinationResponse {
+    /// The node that ran the test.
+    #[prost(uint64, tag = "1")]
+    pub node: u64,
+}
+/// The options with which a site runs.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct SetSiteOptionsRequest {
+    /// The site.
+    #[prost(string, tag = "1")]
+    pub site: ::prost::alloc::string::String,
+    /// The timing profile of `node.toml`, such as `metro`. Absent for custom timing.
+    #[prost(string, optional, tag = "2")]
+    pub profile: ::core::option::Option<::prost::alloc::string::String>,
+    /// The options that `quorumcall serve` remembers, as TOML of at most 4 KiB without secrets.
+    #[prost(string, tag = "3")]
+    pub serve_toml: ::prost::alloc::string::String,
+    /// The site's `gateway.toml`, at most 64 KiB. Absent if the site has no gateway.
+    #[prost(message, optional, tag = "4")]
+    pub gateway_toml: ::core::option::Option<BackupSecret>,
+}
+/// Generated client implementations.
+pub mod automatic_backups_client {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+        clippy::double_must_use,
+    )]
+    use tonic::codegen::*;
+    use tonic::codegen::http::Uri;
+    /// Manages automatic backups. `Administration.Configure` creates and changes the off-site destination.
+    #[derive(Debug, Clone)]
+    pub struct AutomaticBackupsClient<T> {
+        inner: tonic::client::Grpc<T>,
+    }
+    impl<T> AutomaticBackupsClient<T>
+    where
+        T: tonic::client::GrpcService<tonic::body::Body>,
+        T::Error: Into<StdError>,
+        T::ResponseBody: Body<Data = Bytes> + std::marker::Send + 'static,
+        <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
+    {
+        pub fn new(inner: T) -> Self {
+            let inner = tonic::client::Grpc::new(inner);
+            Self { inner }
+        }
+        pub fn with_origin(inner: T, origin: Uri) -> Self {
+            let inner = tonic::client::Grpc::with_origin(inner, origin);
+            Self { inner }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> AutomaticBackupsClient<InterceptedService<T, F>>
+        where
+            F: tonic::service::Interceptor,
+            T::ResponseBody: Default,
+            T: tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+                Response = http::Response<
+                    <T as tonic::client::GrpcService<tonic::body::Body>>::ResponseBody,
+                >,
+            >,
+            <T as tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+            >>::Error: Into<StdError> + std::marker::Send + std::marker::Sync,
+        {
+            AutomaticBackupsClient::new(InterceptedService::new(inner, interceptor))
+        }
+        /// Compress requests with the given encoding.
+        ///
+        /// This requires the server to support it otherwise it might respond with an
+        /// error.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.send_compressed(encoding);
+            self
+        }
+        /// Enable decompressing responses.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.accept_compressed(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_decoding_message_size(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_encoding_message_size(limit);
+            self
+        }
+        /// Returns the backups of every location, and their problems.
+        pub async fn get_status(
+            &mut self,
+            request: impl tonic::IntoRequest<super::GetBackupStatusRequest>,
+        ) -> std::result::Result<tonic::Response<super::BackupStatus>, tonic::Status> {
+            let path = "/quorumcall.api.v1.AutomaticBackups/GetStatus";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
+        }
+        /// Requests a backup, confirms the recovery key, or deletes the off-site destination.
+        pub async fn submit(
+            &mut self,
+            request: impl tonic::IntoRequest<super::SubmitBackupRequest>,
+        ) -> std::result::Result<tonic::Response<super::Answer>, tonic::Status> {
+            let path = "/quorumcall.api.v1.AutomaticBackups/Submit";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
+        }
+        /// Encrypts and stores the secret access key. Requires the admin role, and a node that holds the CA key.
+        pub async fn set_secret(
+            &mut self,
+            request: impl tonic::IntoRequest<super::SetBackupSecretRequest>,
+        ) -> std::result::Result<tonic::Response<super::Answer>, tonic::Status> {
+            let path = "/quorumcall.api.v1.AutomaticBackups/SetSecret";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
+        }
+        /// Returns the recovery key, after writing an audit entry. Requires the admin role, and a node that holds the CA key.
+        pub async fn export_key(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ExportRecoveryKeyRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ExportRecoveryKeyResponse>,
+            tonic::Status,
+        > {
+            let path = "/quorumcall.api.v1.AutomaticBackups/ExportKey";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
+        }
+        /// Writes, reads and deletes an object at the off-site destination, from the uploader. Requires the admin role.
+        /// Fails with FAILED_PRECONDITION if the destination is unusable.
+        pub async fn test_destination(
+            &mut self,
+            request: impl tonic::IntoRequest<super::TestBackupDestinationRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::TestBackupDestinationResponse>,
+            tonic::Status,
+        > {
+            let path = "/quorumcall.api.v1.AutomaticBackups/TestDestination";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
+        }
+        /// Stores the options from which a restore rebuilds a site, unless they are unchanged. Requires the certificate of the
+        /// site's gateway or of one of its nodes, and a node that holds the CA key.
+        pub async fn set_site_options(
+            &mut self,
+            request: impl tonic::IntoRequest<super::SetSiteOptionsRequest>,
+        ) -> std::result::Result<tonic::Response<super::Answer>, tonic::Status> {
+            let path = "/quorumcall.api.v1.AutomaticBackups/SetSiteOptions";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
+        }
+    }
+}
+/// Generated server implementations.
+pub mod automatic_backups_server {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+        clippy::double_must_use,
+    )]
+    use tonic::codegen::*;
+    /// Generated trait containing gRPC methods that should be implemented for use with AutomaticBackupsServer.
+    #[async_trait]
+    pub trait AutomaticBackups: std::marker::Send + std::marker::Sync + 'static {
+        /// Returns the backups of every location, and their problems.
+        async fn get_status(
+            &self,
+            request: tonic::Request<super::GetBackupStatusRequest>,
+        ) -> std::result::Result<tonic::Response<super::BackupStatus>, tonic::Status>;
+        /// Requests a backup, confirms the recovery key, or deletes the off-site destination.
+        async fn submit(
+            &self,
+            request: tonic::Request<super::SubmitBackupRequest>,
+        ) -> std::result::Result<tonic::Response<super::Answer>, tonic::Status>;
+        /// Encrypts and stores the secret access key. Requires the admin role, and a node that holds the CA key.
+        async fn set_secret(
+            &self,
+            request: tonic::Request<super::SetBackupSecretRequest>,
+        ) -> std::result::Result<tonic::Response<super::Answer>, tonic::Status>;
+        /// Returns the recovery key, after writing an audit entry. Requires the admin role, and a node that holds the CA key.
+        async fn export_key(
+            &self,
+            request: tonic::Request<super::ExportRecoveryKeyRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ExportRecoveryKeyResponse>,
+            tonic::Status,
+        >;
+        /// Writes, reads and deletes an object at the off-site destination, from the uploader. Requires the admin role.
+        /// Fails with FAILED_PRECONDITION if the destination is unusable.
+        async fn test_destination(
+            &self,
+            request: tonic::Request<super::TestBackupDestinationRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::TestBackupDestinationResponse>,
+            tonic::Status,
+        >;
+        /// Stores the options from which a restore rebuilds a site, unless they are unchanged. Requires the certificate of the
+        /// site's gateway or of one of its nodes, and a node that holds the CA key.
+        async fn set_site_options(
+            &self,
+            request: tonic::Request<super::SetSiteOptionsRequest>,
+        ) -> std::result::Result<tonic::Response<super::Answer>, tonic::Status>;
+    }
+    /// Manages automatic backups. `Administration.Configure` creates and changes the off-site destination.
+    #[derive(Debug)]
+    pub struct AutomaticBackupsServer<T> {
+        inner: Arc<T>,
+        accept_compression_encodings: EnabledCompressionEncodings,
+        send_compression_encodings: EnabledCompressionEncodings,
+        max_decoding_message_size: Option<usize>,
+        max_encoding_message_size: Option<usize>,
+    }
+    impl<T> AutomaticBackupsServer<T> {
+        pub fn new(inner: T) -> Self {
+            Self::from_arc(Arc::new(inner))
+        }
+        pub fn from_arc(inner: Arc<T>) -> Self {
+            Self {
+                inner,
+                accept_compression_encodings: Default::default(),
+                send_compression_encodings: Default::default(),
+                max_decoding_message_size: None,
+                max_encoding_message_size: None,
+            }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> InterceptedService<Self, F>
+        where
+            F: tonic::service::Interceptor,
+        {
+            InterceptedService::new(Self::new(inner), interceptor)
+        }
+        /// Enable decompressing requests with the given encoding.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.accept_compression_encodings.enable(encoding);
+            self
+        }
+        /// Compress responses with the given encoding, if the client supports it.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.send_compression_encodings.enable(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.max_decoding_message_size = Some(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.max_encoding_message_size = Some(limit);
+            self
+        }
+    }
+    impl<T, B> tonic::codegen::Service<http::Request<B>> for AutomaticBackupsServer<T>
+    where
+        T: AutomaticBackups,
+        B: Body + std::marker::Send + 'static,
+        B::Error: Into<StdError> + std::marker::Send + 'static,
+    {
+        type Response = http::Response<tonic::body::Body>;
+        type Error = std::convert::Infallible;
+        type Future = BoxFuture<Self::Response, Self::Error>;
+        fn poll_ready(
+            &mut self,
+            _cx: &mut Context<'_>,
+        ) -> Poll<std::result::Result<(), Self::Error>> {
+            Poll::Ready(Ok(()))
+        }
+        fn call(&mut self, req: http::Request<B>) -> Self::Future {
+            match req.uri().path() {
+                "/quorumcall.api.v1.AutomaticBackups/GetStatus" => crate::rpc::dispatch!(self, <T as AutomaticBackups>::get_status, req),
+                "/quorumcall.api.v1.AutomaticBackups/Submit" => crate::rpc::dispatch!(self, <T as AutomaticBackups>::submit, req),
+                "/quorumcall.api.v1.AutomaticBackups/SetSecret" => crate::rpc::dispatch!(self, <T as AutomaticBackups>::set_secret, req),
+                "/quorumcall.api.v1.AutomaticBackups/ExportKey" => crate::rpc::dispatch!(self, <T as AutomaticBackups>::export_key, req),
+                "/quorumcall.api.v1.AutomaticBackups/TestDestination" => crate::rpc::dispatch!(self, <T as AutomaticBackups>::test_destination, req),
+                "/quorumcall.api.v1.AutomaticBackups/SetSiteOptions" => crate::rpc::dispatch!(self, <T as AutomaticBackups>::set_site_options, req),
+                _ => {
+                    Box::pin(async move {
+                        let mut response = http::Response::new(
+                            tonic::body::Body::default(),
+                        );
+                        let headers = response.headers_mut();
+                        headers
+                            .insert(
+                                tonic::Status::GRPC_STATUS,
+                                (tonic::Code::Unimplemented as i32).into(),
+                            );
+                        headers
+                            .insert(
+                                http::header::CONTENT_TYPE,
+                                tonic::metadata::GRPC_CONTENT_TYPE,
+                            );
+                        Ok(response)
+                    })
+                }
+            }
+        }
+    }
+    impl<T> Clone for AutomaticBackupsServer<T> {
+        fn clone(&self) -> Self {
+            let inner = self.inner.clone();
+            Self {
+                inner,
+                accept_compression_encodings: self.accept_compression_encodings,
+                send_compression_encodings: self.send_compression_encodings,
+                max_decoding_message_size: self.max_decoding_message_size,
+                max_encoding_message_size: self.max_encoding_message_size,
+            }
+        }
+    }
+    /// Generated gRPC service name
+    pub const SERVICE_NAME: &str = "quorumcall.api.v1.AutomaticBackups";
+    impl<T> tonic::server::NamedService for AutomaticBackupsServer<T> {
+        const NAME: &'static str = SERVICE_NAME;
+    }
+}
 /// A request for a backup.
 #[derive(Clone, PartialEq, ::prost::Message)]
 #[prost(skip_debug)]
@@ -2778,6 +3265,9 @@ pub struct GetResilienceResponse {
     /// The gateways that count as working although their heartbeats at this node are overdue, as `PRINCIPAL@SITE`.
     #[prost(string, repeated, tag = "8")]
     pub overdue_gateways: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// The weaknesses that the loss of all sites would expose. Since feature level 7.
+    #[prost(message, repeated, tag = "30")]
+    pub backup_weaknesses: ::prost::alloc::vec::Vec<BackupProblem>,
 }
 /// A failure that is assessed.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -5950,6 +6440,9 @@ pub struct ListCampaignRowsResponse {
     /// One per row.
     #[prost(message, repeated, tag = "2")]
     pub progress: ::prost::alloc::vec::Vec<list_campaign_rows_response::Progress>,
+    /// The campaign's earlier bases of consent, oldest first. Empty text stands for none.
+    #[prost(string, repeated, tag = "3")]
+    pub former_consents: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
 /// Nested message and enum types in `ListCampaignRowsResponse`.
 pub mod list_campaign_rows_response {
@@ -5968,6 +6461,9 @@ pub mod list_campaign_rows_response {
         /// How the latest call ended, if it was unanswered. Since feature level 6.
         #[prost(message, optional, tag = "4")]
         pub cause: ::core::option::Option<super::super::super::stored::v1::DialCause>,
+        /// The index in `former_consents` of the basis of the latest attempt. Absent if the campaign's current basis applies.
+        #[prost(uint32, optional, tag = "5")]
+        pub former_consent: ::core::option::Option<u32>,
     }
 }
 /// Further rows for a campaign.
@@ -13458,6 +13954,9 @@ pub struct GetThreadRequest {
     /// The log index that the response must reflect, from `ThreadUpdates` or a command's answer.
     #[prost(uint64, tag = "5")]
     pub min_index: u64,
+    /// At most 8 e-mail addresses, whose threads the response lists. Since release 0.2.0.
+    #[prost(string, repeated, tag = "6")]
+    pub customers: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
 /// A page of a thread's messages. An unknown thread has none.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -13477,6 +13976,16 @@ pub struct GetThreadResponse {
     /// Required.
     #[prost(message, optional, tag = "5")]
     pub status: ::core::option::Option<ThreadStatus>,
+    /// The inbox's live, pending and recently closed threads of the request's `customers`: at most 20, newest first.
+    #[prost(string, repeated, tag = "6")]
+    pub customer_threads: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+}
+/// The contacts of some conversations.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ConversationIds {
+    /// At most 200.
+    #[prost(string, repeated, tag = "1")]
+    pub contacts: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
 /// What a customer may know about a thread.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -14074,6 +14583,18 @@ pub mod messages_client {
             let request = crate::rpc::encode_request(request.into_request());
             crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
+        /// Selects the contacts that have no live conversation, so that a workspace can delete their drafts. Since release 0.2.0.
+        pub async fn find_closed(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ConversationIds>,
+        ) -> std::result::Result<
+            tonic::Response<super::ConversationIds>,
+            tonic::Status,
+        > {
+            let path = "/quorumcall.api.v1.Messages/FindClosed";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
+        }
         /// Stores a chat visitor's image at a majority of sites, so that their next message can attach it. Since feature level 6.
         pub async fn upload_screenshot(
             &mut self,
@@ -14204,6 +14725,11 @@ pub mod messages_server {
             tonic::Response<super::ListConversationsResponse>,
             tonic::Status,
         >;
+        /// Selects the contacts that have no live conversation, so that a workspace can delete their drafts. Since release 0.2.0.
+        async fn find_closed(
+            &self,
+            request: tonic::Request<super::ConversationIds>,
+        ) -> std::result::Result<tonic::Response<super::ConversationIds>, tonic::Status>;
         /// Stores a chat visitor's image at a majority of sites, so that their next message can attach it. Since feature level 6.
         async fn upload_screenshot(
             &self,
@@ -14362,6 +14888,7 @@ pub mod messages_server {
                 "/quorumcall.api.v1.Messages/UploadAttachment" => crate::rpc::dispatch!(self, <T as Messages>::upload_attachment, req),
                 "/quorumcall.api.v1.Messages/GetAttachment" => crate::rpc::dispatch!(self, <T as Messages>::get_attachment, req),
                 "/quorumcall.api.v1.Messages/ListConversations" => crate::rpc::dispatch!(self, <T as Messages>::list_conversations, req),
+                "/quorumcall.api.v1.Messages/FindClosed" => crate::rpc::dispatch!(self, <T as Messages>::find_closed, req),
                 "/quorumcall.api.v1.Messages/UploadScreenshot" => crate::rpc::dispatch!(self, <T as Messages>::upload_screenshot, req),
                 "/quorumcall.api.v1.Messages/GetScreenshot" => crate::rpc::dispatch!(self, <T as Messages>::get_screenshot, req),
                 "/quorumcall.api.v1.Messages/ListEarlier" => crate::rpc::dispatch!(self, <T as Messages>::list_earlier, req),
@@ -15984,13 +16511,26 @@ pub mod quality_server {
         const NAME: &'static str = SERVICE_NAME;
     }
 }
+/// A command about the holders.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct SubmitHolderRequest {
+    /// Required.
+    #[prost(message, optional, tag = "1")]
+    pub request: ::core::option::Option<super::super::stored::v1::Request>,
+    /// The reason, 1-200 bytes. Absent if none was given.
+    #[prost(string, optional, tag = "2")]
+    pub reason: ::core::option::Option<::prost::alloc::string::String>,
+    /// Required.
+    #[prost(message, optional, tag = "3")]
+    pub command: ::core::option::Option<super::super::stored::v1::HolderCommand>,
+}
 /// A request for the state of the recording store.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct GetRecordingStoreRequest {}
 /// The state of the recording store.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct GetRecordingStoreResponse {
-    /// Whether the cluster is at feature level 5 and has a known holder, reachable or not.
+    /// Whether the cluster is at feature level 5 and has a known holder, reachable or not, or is about to choose one.
     #[prost(bool, tag = "1")]
     pub is_enabled: bool,
 }
@@ -16374,8 +16914,8 @@ pub mod recordings_client {
     )]
     use tonic::codegen::*;
     use tonic::codegen::http::Uri;
-    /// Stores and serves recordings. Only holders, the nodes with a recordings directory, keep files, but any node serves
-    /// every method. In island mode, `List` is empty and the other methods are unavailable.
+    /// Stores and serves recordings. Only holders keep files, but any node serves every method. In island mode, `List` is
+    /// empty and the other methods are unavailable.
     #[derive(Debug, Clone)]
     pub struct RecordingsClient<T> {
         inner: tonic::client::Grpc<T>,
@@ -16595,6 +17135,15 @@ pub mod recordings_client {
             let request = crate::rpc::encode_request(request.into_request());
             crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
+        /// Abandons the recordings of a node that is being removed. Since feature level 7.
+        pub async fn submit(
+            &mut self,
+            request: impl tonic::IntoRequest<super::SubmitHolderRequest>,
+        ) -> std::result::Result<tonic::Response<super::Answer>, tonic::Status> {
+            let path = "/quorumcall.api.v1.Recordings/Submit";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
+        }
     }
 }
 /// Generated server implementations.
@@ -16700,9 +17249,14 @@ pub mod recordings_server {
             &self,
             request: tonic::Request<super::EraseRecordingsRequest>,
         ) -> std::result::Result<tonic::Response<super::Answer>, tonic::Status>;
+        /// Abandons the recordings of a node that is being removed. Since feature level 7.
+        async fn submit(
+            &self,
+            request: tonic::Request<super::SubmitHolderRequest>,
+        ) -> std::result::Result<tonic::Response<super::Answer>, tonic::Status>;
     }
-    /// Stores and serves recordings. Only holders, the nodes with a recordings directory, keep files, but any node serves
-    /// every method. In island mode, `List` is empty and the other methods are unavailable.
+    /// Stores and serves recordings. Only holders keep files, but any node serves every method. In island mode, `List` is
+    /// empty and the other methods are unavailable.
     #[derive(Debug)]
     pub struct RecordingsServer<T> {
         inner: Arc<T>,
@@ -16837,6 +17391,7 @@ pub mod recordings_server {
                 "/quorumcall.api.v1.Recordings/FindByCustomer" => crate::rpc::dispatch!(self, <T as Recordings>::find_by_customer, req),
                 "/quorumcall.api.v1.Recordings/ListProblems" => crate::rpc::dispatch!(self, <T as Recordings>::list_problems, req),
                 "/quorumcall.api.v1.Recordings/Erase" => crate::rpc::dispatch!(self, <T as Recordings>::erase, req),
+                "/quorumcall.api.v1.Recordings/Submit" => crate::rpc::dispatch!(self, <T as Recordings>::submit, req),
                 _ => {
                     Box::pin(async move {
                         let mut response = http::Response::new(
@@ -16889,6 +17444,9 @@ pub struct ExportSafeguardsRequest {
     /// An earlier response's `next_erasure_time`. The safeguards then have only erasure times.
     #[prost(bytes = "bytes", optional, tag = "3")]
     pub erasure_times_from: ::core::option::Option<::prost::bytes::Bytes>,
+    /// Whether to return `file_key`. From feature level 7, a node without the CA key then fails with UNAVAILABLE.
+    #[prost(bool, tag = "4")]
+    pub with_file_key: bool,
 }
 /// The safeguards.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -16904,6 +17462,20 @@ pub struct ExportSafeguardsResponse {
     /// The cursor for the erasure times that complete the safeguards. Absent if there are no more.
     #[prost(bytes = "bytes", optional, tag = "4")]
     pub next_erasure_time: ::core::option::Option<::prost::bytes::Bytes>,
+    /// Present if it was requested, from feature level 7.
+    #[prost(message, optional, tag = "5")]
+    pub file_key: ::core::option::Option<FileKey>,
+}
+/// Encrypts one file so that the recovery key decrypts it. It reveals neither the recovery key nor another file's key.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+#[prost(skip_debug)]
+pub struct FileKey {
+    /// The file's header, with a new random salt (docs/reference/backup-format.md).
+    #[prost(bytes = "bytes", tag = "1")]
+    pub header: ::prost::bytes::Bytes,
+    /// The AES-256-GCM key: 32 bytes.
+    #[prost(bytes = "bytes", tag = "2")]
+    pub key: ::prost::bytes::Bytes,
 }
 /// A request to list held work.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
@@ -18250,6 +18822,9 @@ pub struct ReportServicesRequest {
     /// The origin of the gateway's chat server, if it announces one.
     #[prost(string, optional, tag = "7")]
     pub chat: ::core::option::Option<::prost::alloc::string::String>,
+    /// The highest feature level that the gateway supports. 0 up to release 0.1.6.
+    #[prost(uint32, tag = "20")]
+    pub feature_level: u32,
 }
 /// A gateway process's observation of one service.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]

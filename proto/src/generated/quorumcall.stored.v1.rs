@@ -1655,7 +1655,7 @@ pub struct WebhookConfig {
     pub addresses: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
 /// A webhook's delivery progress.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+#[derive(Clone, PartialEq, ::prost::Message)]
 pub struct WebhookProgress {
     /// The cluster epoch that `index` belongs to.
     #[prost(uint64, tag = "1")]
@@ -1684,12 +1684,12 @@ pub struct WebhookProgress {
     /// Recently dropped events, if any.
     #[prost(message, optional, tag = "9")]
     pub missed: ::core::option::Option<MissedEvents>,
-    /// The events that the receiver kept rejecting, while they can be replayed. Since feature level 7.
-    #[prost(message, optional, tag = "10")]
-    pub rejected: ::core::option::Option<RejectedEvents>,
+    /// The events that the receiver kept rejecting and that await a replay, oldest first. At most 50. Since feature level 7.
+    #[prost(message, repeated, tag = "10")]
+    pub rejected: ::prost::alloc::vec::Vec<RejectedEvents>,
 }
-/// The period of the events that were skipped because the receiver kept rejecting them.
-#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+/// An event that was skipped because the receiver kept rejecting it, or a period with several such events.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct RejectedEvents {
     /// The cluster epoch that `index` belongs to.
     #[prost(uint64, tag = "1")]
@@ -1703,6 +1703,12 @@ pub struct RejectedEvents {
     /// Log time of the last event.
     #[prost(uint64, tag = "4")]
     pub to_ms: u64,
+    /// The `webhook-id` of the only event. Absent for a period, all of whose events are replayed.
+    #[prost(string, optional, tag = "5")]
+    pub id: ::core::option::Option<::prost::alloc::string::String>,
+    /// Whether an administrator has requested the replay.
+    #[prost(bool, tag = "6")]
+    pub is_replaying: bool,
 }
 /// Events that could not be delivered in time.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
@@ -2466,6 +2472,352 @@ pub struct CheckpointVote {
     /// Its hash: 16 bytes, big-endian.
     #[prost(bytes = "bytes", tag = "2")]
     pub hash: ::prost::bytes::Bytes,
+}
+/// A command about automatic backups. `ConfigCommand.Put` creates and changes the off-site destination.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct BackupCommand {
+    /// Required.
+    #[prost(oneof = "backup_command::Command", tags = "1, 2, 3, 4, 5, 6, 7, 8, 9")]
+    pub command: ::core::option::Option<backup_command::Command>,
+}
+/// Nested message and enum types in `BackupCommand`.
+pub mod backup_command {
+    /// Stops off-site backups, and deletes the secret. The destination keeps its backups.
+    #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct DeleteDestination {
+        /// The expected revision. Absent to skip the check.
+        #[prost(uint64, optional, tag = "1")]
+        pub expected: ::core::option::Option<u64>,
+    }
+    /// Stores the secret access key. Clients call `AutomaticBackups.SetSecret` instead.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct SetSecret {
+        /// The revision of the destination that the secret is for.
+        #[prost(uint64, tag = "1")]
+        pub expected: u64,
+        /// The encrypted secret in base64. Absent in the audit log.
+        #[prost(string, optional, tag = "2")]
+        pub sealed: ::core::option::Option<::prost::alloc::string::String>,
+    }
+    /// Records that the sender received the recovery key. Clients call `AutomaticBackups.ExportKey` instead.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct ExportKey {
+        /// The key's fingerprint, 1-200 bytes.
+        #[prost(string, tag = "1")]
+        pub fingerprint: ::prost::alloc::string::String,
+    }
+    /// Confirms that a copy of the recovery key is kept outside the cluster.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct ConfirmKey {
+        /// The fingerprint of the current key.
+        #[prost(string, tag = "1")]
+        pub fingerprint: ::prost::alloc::string::String,
+    }
+    /// Requests a backup from every node, and an off-site backup. The reply's revision is the request's number.
+    #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct Start {}
+    /// Replaces a node's report on its own backups. Sent by that node.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct ReportLocal {
+        /// The node.
+        #[prost(uint64, tag = "1")]
+        pub node: u64,
+        /// The fingerprint of the recovery key. Absent if the node lacks the CA key.
+        #[prost(string, optional, tag = "2")]
+        pub fingerprint: ::core::option::Option<::prost::alloc::string::String>,
+        /// Required.
+        #[prost(message, optional, tag = "3")]
+        pub report: ::core::option::Option<super::BackupReport>,
+    }
+    /// Replaces the report on the off-site backups. Sent by the uploader.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct ReportOffSite {
+        /// The revision of the destination. A report on an earlier location is rejected.
+        #[prost(uint64, tag = "1")]
+        pub revision: u64,
+        /// Required.
+        #[prost(message, optional, tag = "2")]
+        pub report: ::core::option::Option<super::BackupReport>,
+    }
+    /// Names the node that writes the off-site backups. Sent by the leader.
+    #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct AssignUploader {
+        /// The node.
+        #[prost(uint64, tag = "1")]
+        pub node: u64,
+    }
+    /// Replaces the options with which a site runs. Clients call `AutomaticBackups.SetSiteOptions` instead.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct RecordSiteOptions {
+        /// Required.
+        #[prost(message, optional, tag = "1")]
+        pub options: ::core::option::Option<super::SiteLaunchOptions>,
+    }
+    /// Required.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Oneof)]
+    pub enum Command {
+        #[prost(message, tag = "1")]
+        DeleteDestination(DeleteDestination),
+        #[prost(message, tag = "2")]
+        SetSecret(SetSecret),
+        #[prost(message, tag = "3")]
+        ExportKey(ExportKey),
+        #[prost(message, tag = "4")]
+        ConfirmKey(ConfirmKey),
+        #[prost(message, tag = "5")]
+        Start(Start),
+        #[prost(message, tag = "6")]
+        ReportLocal(ReportLocal),
+        #[prost(message, tag = "7")]
+        ReportOffSite(ReportOffSite),
+        #[prost(message, tag = "8")]
+        AssignUploader(AssignUploader),
+        #[prost(message, tag = "9")]
+        RecordSiteOptions(RecordSiteOptions),
+    }
+}
+/// The off-site destination: the `\[backup\]` table of `centre.toml`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct BackupSettings {
+    /// An absolute directory, or `s3://BUCKET\[/PREFIX\]`.
+    #[prost(string, tag = "1")]
+    pub destination: ::prost::alloc::string::String,
+    /// The `http(s)://` URL of storage other than AWS.
+    #[prost(string, optional, tag = "2")]
+    pub endpoint: ::core::option::Option<::prost::alloc::string::String>,
+    /// The bucket's region.
+    #[prost(string, optional, tag = "3")]
+    pub region: ::core::option::Option<::prost::alloc::string::String>,
+    /// Absent for the node's workload identity.
+    #[prost(string, optional, tag = "4")]
+    pub access_key_id: ::core::option::Option<::prost::alloc::string::String>,
+    /// The retention, from 1 to 400 days.
+    #[prost(uint64, tag = "5")]
+    pub keep_ms: u64,
+    /// Whether the backups include recordings.
+    #[prost(bool, tag = "6")]
+    pub recordings: bool,
+}
+/// The backups in one location: a node's directory, or the off-site destination.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct BackupReport {
+    /// Absent if the location has no backup.
+    #[prost(message, optional, tag = "1")]
+    pub newest: ::core::option::Option<SavedBackup>,
+    /// When the oldest backup was taken.
+    #[prost(uint64, optional, tag = "2")]
+    pub oldest_ms: ::core::option::Option<u64>,
+    /// The number of backups.
+    #[prost(uint32, tag = "3")]
+    pub count: u32,
+    /// Why the latest attempt produced no backup. Absent after a success.
+    #[prost(message, optional, tag = "4")]
+    pub failure: ::core::option::Option<BackupFailure>,
+    /// When the list of erasures, objections and revocations was last written.
+    #[prost(uint64, optional, tag = "5")]
+    pub list_ms: ::core::option::Option<u64>,
+    /// Why the list is outdated. Absent if it is current.
+    #[prost(message, optional, tag = "6")]
+    pub list_failure: ::core::option::Option<BackupFailure>,
+    /// The latest restore check of this location.
+    #[prost(message, optional, tag = "7")]
+    pub check: ::core::option::Option<RestoreCheck>,
+    /// The number of the latest `Start` request for which an attempt has ended, or 0.
+    #[prost(uint64, tag = "8")]
+    pub request: u64,
+    /// A node's directory, at most 1,024 bytes. Empty for the off-site destination.
+    #[prost(string, tag = "9")]
+    pub directory: ::prost::alloc::string::String,
+    /// Whether the off-site destination is a directory on a disk of the uploader's machine.
+    #[prost(bool, tag = "10")]
+    pub is_on_node_machine: bool,
+}
+/// A verified backup.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct SavedBackup {
+    /// When the backup was taken.
+    #[prost(uint64, tag = "1")]
+    pub taken_ms: u64,
+    /// The index of its last log entry.
+    #[prost(uint64, tag = "2")]
+    pub index: u64,
+    /// The node that took it, which for a mirrored backup is not the reporting node.
+    #[prost(uint64, tag = "3")]
+    pub node: u64,
+    /// The bytes that it added to the location, if known.
+    #[prost(uint64, optional, tag = "4")]
+    pub written_bytes: ::core::option::Option<u64>,
+    /// Whether it lacks records that no node had.
+    #[prost(bool, tag = "5")]
+    pub is_incomplete: bool,
+}
+/// A failed attempt.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct BackupFailure {
+    /// The cause.
+    #[prost(enumeration = "backup_failure::Kind", tag = "1")]
+    pub kind: i32,
+    /// When the attempt ended.
+    #[prost(uint64, tag = "2")]
+    pub at_ms: u64,
+    /// The error, at most 1,024 bytes. It has no customer data or secrets.
+    #[prost(string, tag = "3")]
+    pub detail: ::prost::alloc::string::String,
+}
+/// Nested message and enum types in `BackupFailure`.
+pub mod backup_failure {
+    /// The cause.
+    #[derive(
+        Clone,
+        Copy,
+        Debug,
+        PartialEq,
+        Eq,
+        Hash,
+        PartialOrd,
+        Ord,
+        ::prost::Enumeration
+    )]
+    #[repr(i32)]
+    pub enum Kind {
+        /// Any other error.
+        Unspecified = 0,
+        /// The backup was skipped, because the disk would have too little free space.
+        NoSpace = 1,
+        /// No reachable node has the CA key, from which the recovery key is derived.
+        NoKey = 2,
+        /// The secret access key is not set, or was encrypted under another CA.
+        NoSecret = 3,
+    }
+    impl Kind {
+        /// String value of the enum field names used in the ProtoBuf definition.
+        ///
+        /// The values are not transformed in any way and thus are considered stable
+        /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+        pub fn as_str_name(&self) -> &'static str {
+            match self {
+                Self::Unspecified => "KIND_UNSPECIFIED",
+                Self::NoSpace => "KIND_NO_SPACE",
+                Self::NoKey => "KIND_NO_KEY",
+                Self::NoSecret => "KIND_NO_SECRET",
+            }
+        }
+        /// Creates an enum from field names used in the ProtoBuf definition.
+        pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+            match value {
+                "KIND_UNSPECIFIED" => Some(Self::Unspecified),
+                "KIND_NO_SPACE" => Some(Self::NoSpace),
+                "KIND_NO_KEY" => Some(Self::NoKey),
+                "KIND_NO_SECRET" => Some(Self::NoSecret),
+                _ => None,
+            }
+        }
+    }
+}
+/// A restore of a backup into a scratch directory.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct RestoreCheck {
+    /// When the check ended.
+    #[prost(uint64, tag = "1")]
+    pub at_ms: u64,
+    /// Required.
+    #[prost(message, optional, tag = "2")]
+    pub backup: ::core::option::Option<SavedBackup>,
+    /// Why the backup could not be restored, at most 1,024 bytes. Absent after a success.
+    #[prost(string, optional, tag = "3")]
+    pub error: ::core::option::Option<::prost::alloc::string::String>,
+}
+/// The options with which a site runs, from which a restore rebuilds it.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct SiteLaunchOptions {
+    /// The site.
+    #[prost(string, tag = "1")]
+    pub site: ::prost::alloc::string::String,
+    /// The timing profile of `node.toml`, such as `metro`. Absent for custom timing.
+    #[prost(string, optional, tag = "2")]
+    pub profile: ::core::option::Option<::prost::alloc::string::String>,
+    /// The options that `quorumcall serve` remembers, as TOML of at most 4 KiB. Empty for other sites.
+    #[prost(string, tag = "3")]
+    pub serve_toml: ::prost::alloc::string::String,
+    /// The site's `gateway.toml`, encrypted, in base64. It may hold passwords.
+    #[prost(string, optional, tag = "4")]
+    pub sealed_gateway_toml: ::core::option::Option<::prost::alloc::string::String>,
+}
+/// The cluster-wide state of automatic backups.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct BackupState {
+    /// Absent without an off-site destination.
+    #[prost(message, optional, tag = "1")]
+    pub off_site: ::core::option::Option<OffSiteBackups>,
+    /// Absent until a node has reported or exported the key.
+    #[prost(message, optional, tag = "2")]
+    pub key: ::core::option::Option<RecoveryKeyState>,
+    /// The number of the latest `Start` request, or 0.
+    #[prost(uint64, tag = "3")]
+    pub request: u64,
+    /// The node that writes the off-site backups.
+    #[prost(uint64, optional, tag = "4")]
+    pub uploader: ::core::option::Option<u64>,
+    /// About two backups a day, oldest first; at most 1,000.
+    #[prost(message, repeated, tag = "5")]
+    pub history: ::prost::alloc::vec::Vec<SavedBackup>,
+    /// Restore checks, oldest first; at most 64.
+    #[prost(message, repeated, tag = "6")]
+    pub checks: ::prost::alloc::vec::Vec<RestoreCheck>,
+}
+/// The off-site destination and its backups.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct OffSiteBackups {
+    /// Required.
+    #[prost(message, optional, tag = "1")]
+    pub settings: ::core::option::Option<BackupSettings>,
+    /// Changes with the settings and with the secret.
+    #[prost(uint64, tag = "2")]
+    pub revision: u64,
+    /// The encrypted secret access key in base64, if one is set. Absent in API responses.
+    #[prost(string, optional, tag = "3")]
+    pub sealed_secret: ::core::option::Option<::prost::alloc::string::String>,
+    /// The revision that set the current `destination` and `endpoint`.
+    #[prost(uint64, tag = "4")]
+    pub location_revision: u64,
+    /// When they were set.
+    #[prost(uint64, tag = "5")]
+    pub since_ms: u64,
+    /// Absent until the uploader has reported on this location.
+    #[prost(message, optional, tag = "6")]
+    pub report: ::core::option::Option<BackupReport>,
+}
+/// The recovery key's fingerprint and confirmation. The key itself is never replicated.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct RecoveryKeyState {
+    /// The fingerprint.
+    #[prost(string, tag = "1")]
+    pub fingerprint: ::prost::alloc::string::String,
+    /// When the key was first reported.
+    #[prost(uint64, tag = "2")]
+    pub since_ms: u64,
+    /// The principal that confirmed keeping a copy.
+    #[prost(string, optional, tag = "3")]
+    pub confirmed_by: ::core::option::Option<::prost::alloc::string::String>,
+    /// When the copy was confirmed.
+    #[prost(uint64, optional, tag = "4")]
+    pub confirmed_ms: ::core::option::Option<u64>,
+}
+/// A node's own backups.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct NodeBackups {
+    /// The node.
+    #[prost(uint64, tag = "1")]
+    pub node: u64,
+    /// When the node first reported.
+    #[prost(uint64, tag = "2")]
+    pub since_ms: u64,
+    /// Whether the node has the recovery key. Other nodes mirror a voter's backups.
+    #[prost(bool, tag = "3")]
+    pub has_key: bool,
+    /// Required.
+    #[prost(message, optional, tag = "4")]
+    pub report: ::core::option::Option<BackupReport>,
 }
 /// A command about a channel. `ConfigCommand.Put` creates and changes channels.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -3965,7 +4317,7 @@ pub mod config_command {
         /// Required.
         #[prost(
             oneof = "put::Object",
-            tags = "3, 4, 5, 6, 7, 8, 9, 10, 22, 23, 24, 25, 26"
+            tags = "3, 4, 5, 6, 7, 8, 9, 10, 22, 23, 24, 25, 26, 130"
         )]
         pub object: ::core::option::Option<put::Object>,
     }
@@ -4005,6 +4357,9 @@ pub mod config_command {
             /// Since feature level 6.
             #[prost(message, tag = "26")]
             ChannelConfig(super::super::ChannelConfig),
+            /// Since feature level 7.
+            #[prost(message, tag = "130")]
+            BackupSettings(super::super::BackupSettings),
         }
     }
     /// Deletes an agent script. Contacts that have started it keep it. Since feature level 5.
@@ -4041,7 +4396,7 @@ pub mod config_command {
         #[prost(uint64, optional, tag = "3")]
         pub expected: ::core::option::Option<u64>,
     }
-    /// Resumes a webhook's delivery at its first rejected event. Since feature level 7.
+    /// Sends a webhook's rejected events again. Since feature level 7.
     #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
     pub struct ReplayWebhook {
         /// The webhook.
@@ -4059,7 +4414,7 @@ pub mod config_command {
         pub expected: ::core::option::Option<u64>,
     }
     /// Reports a gateway's delivery progress and gives it an exclusive 20 s lease on the webhook. Since feature level 3.
-    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    #[derive(Clone, PartialEq, ::prost::Message)]
     pub struct ReportWebhook {
         /// The webhook.
         #[prost(string, tag = "1")]
@@ -4696,7 +5051,8 @@ pub enum CallerState {
     Unspecified = 0,
     /// The caller is in an IVR flow or a greeting. Valid for 150 s, so repeat it every minute and after reattaching.
     Present = 1,
-    /// The caller has left the flow or the greeting. From feature level 7, the attribute `left_flow` lists them as unserved.
+    /// The caller has left the flow or the greeting. From feature level 7, the attribute `left_flow` lists them as unserved, and
+    /// `left_greeting` counts the call as abandoned.
     Left = 2,
     /// The call was lost with its PBX.
     Interrupted = 3,
@@ -6437,7 +6793,7 @@ pub struct Invitation {
     pub used: bool,
 }
 /// A webhook.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+#[derive(Clone, PartialEq, ::prost::Message)]
 #[prost(skip_debug)]
 pub struct Webhook {
     /// Required.
@@ -9183,6 +9539,9 @@ pub struct Campaign {
     /// At most one per site. Since feature level 6.
     #[prost(message, repeated, tag = "12")]
     pub rejection_runs: ::prost::alloc::vec::Vec<RejectionRun>,
+    /// The earlier values of `settings.consent`, oldest first. Empty text stands for none. Since feature level 7.
+    #[prost(string, repeated, tag = "13")]
+    pub former_consents: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
 /// The progress of 1,024 consecutive rows.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -9197,7 +9556,8 @@ pub struct CampaignProgress {
     /// and the minutes from the campaign's creation to the result (20).
     #[prost(fixed32, repeated, tag = "3")]
     pub rows: ::prost::alloc::vec::Vec<u32>,
-    /// Per row, the latest DialCause, from the lowest bit: fault (2), Q.850 cause (7) and SIP status. May be empty. Since feature level 6.
+    /// Per row, from the lowest bit: the latest DialCause's fault (2), Q.850 cause (7) and SIP status (10), and from feature level 7 the
+    /// length of `Campaign.former_consents` at the latest attempt. May be empty. Since feature level 6.
     #[prost(uint32, repeated, tag = "4")]
     pub causes: ::prost::alloc::vec::Vec<u32>,
 }
@@ -9491,13 +9851,29 @@ impl RowResult {
         }
     }
 }
+/// A record that keeps an asset for as long as a contact's record: a voicemail, a screenshot or a file that an agent sent.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ContactFile {
+    /// The contact.
+    #[prost(string, tag = "1")]
+    pub contact: ::prost::alloc::string::String,
+    /// Required.
+    #[prost(message, optional, tag = "2")]
+    pub asset: ::core::option::Option<Asset>,
+    /// An encoded Attributes message with the customer's identifiers, each as a `customer` attribute.
+    #[prost(bytes = "bytes", tag = "3")]
+    pub about: ::prost::bytes::Bytes,
+    /// Whether the file is the contact's voicemail. Otherwise a message names it.
+    #[prost(bool, tag = "4")]
+    pub is_voicemail: bool,
+}
 /// A command about an inbox or one of its conversations.
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct ConversationCommand {
     /// Required.
     #[prost(
         oneof = "conversation_command::Command",
-        tags = "1, 2, 3, 4, 5, 320, 6, 7, 8, 9, 10, 240, 241, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20, 21, 22, 23, 24, 250, 25"
+        tags = "1, 2, 3, 4, 5, 320, 6, 7, 8, 9, 10, 240, 241, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20, 21, 22, 23, 24, 250, 25, 26"
     )]
     pub command: ::core::option::Option<conversation_command::Command>,
 }
@@ -9842,6 +10218,19 @@ pub mod conversation_command {
         #[prost(message, optional, tag = "2")]
         pub asset: ::core::option::Option<super::Asset>,
     }
+    /// Records the files of replies that were delivered below feature level 7. Sent by the leader. Since feature level 7.
+    #[derive(Clone, PartialEq, ::prost::Message)]
+    pub struct RecordSentFiles {
+        /// At most 20.
+        #[prost(message, repeated, tag = "1")]
+        pub files: ::prost::alloc::vec::Vec<super::ContactFile>,
+        /// The log index of the latest erasure before the replies were read. After another erasure, the command is ignored.
+        #[prost(uint64, tag = "2")]
+        pub erasure: u64,
+        /// Whether no further files remain.
+        #[prost(bool, tag = "3")]
+        pub is_last: bool,
+    }
     /// Required.
     #[derive(Clone, PartialEq, ::prost::Oneof)]
     pub enum Command {
@@ -9903,6 +10292,8 @@ pub mod conversation_command {
         ChangeCustomer(ChangeCustomer),
         #[prost(message, tag = "25")]
         KeepDraftFile(KeepDraftFile),
+        #[prost(message, tag = "26")]
+        RecordSentFiles(RecordSentFiles),
     }
 }
 /// The parameters of a contact that continues a closed conversation.
@@ -10169,6 +10560,18 @@ pub struct Inbox {
     /// Whether an administrator accepted their import. Absent until the decision. Since feature level 7.
     #[prost(bool, optional, tag = "241")]
     pub import_accepted: ::core::option::Option<bool>,
+    /// Whether replies from below feature level 7 may have files without a record. Since feature level 7.
+    #[prost(bool, tag = "242")]
+    pub has_unrecorded_files: bool,
+    /// The last queue that a messenger's message named and that took it. Since feature level 7.
+    #[prost(string, optional, tag = "243")]
+    pub last_queue: ::core::option::Option<::prost::alloc::string::String>,
+    /// The last queue that a messenger's message named and that could not take it. Since feature level 7.
+    #[prost(string, optional, tag = "244")]
+    pub rejected_queue: ::core::option::Option<::prost::alloc::string::String>,
+    /// The time of that message, or 0. Since feature level 7.
+    #[prost(uint64, tag = "245")]
+    pub rerouted_ms: u64,
 }
 /// The conversation of a live contact.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -11037,6 +11440,64 @@ pub mod identity_command {
         #[prost(message, tag = "115")]
         UnbindSso(UnbindSso),
     }
+}
+/// A command about the holders of recordings.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct HolderCommand {
+    /// Required.
+    #[prost(oneof = "holder_command::Command", tags = "1, 2")]
+    pub command: ::core::option::Option<holder_command::Command>,
+}
+/// Nested message and enum types in `HolderCommand`.
+pub mod holder_command {
+    /// Replaces the holders. Sent by the leader.
+    #[derive(Clone, PartialEq, ::prost::Message)]
+    pub struct Assign {
+        /// One for each holder.
+        #[prost(message, repeated, tag = "1")]
+        pub holders: ::prost::alloc::vec::Vec<super::HolderAssignment>,
+    }
+    /// Lets the removal of a node finish although it may have the last copy of recordings.
+    #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct Abandon {
+        /// A node that is being removed.
+        #[prost(uint64, tag = "1")]
+        pub node: u64,
+    }
+    /// Required.
+    #[derive(Clone, PartialEq, ::prost::Oneof)]
+    pub enum Command {
+        #[prost(message, tag = "1")]
+        Assign(Assign),
+        #[prost(message, tag = "2")]
+        Abandon(Abandon),
+    }
+}
+/// A node that holds recordings.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct HolderAssignment {
+    /// The node.
+    #[prost(uint64, tag = "1")]
+    pub node: u64,
+    /// Whether the node has a `recordings_dir`. Otherwise it is a default holder, which uses its data directory.
+    #[prost(bool, tag = "2")]
+    pub is_configured: bool,
+    /// Whether a default holder is no longer needed. It deletes its parts once the other holders have them.
+    #[prost(bool, tag = "3")]
+    pub is_surplus: bool,
+    /// Whether the holder may lack parts that another holder has, apart from the last minute's.
+    #[prost(bool, tag = "4")]
+    pub is_behind: bool,
+}
+/// The replicated state of the recording store.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct HolderAssignments {
+    /// By node.
+    #[prost(message, repeated, tag = "1")]
+    pub holders: ::prost::alloc::vec::Vec<HolderAssignment>,
+    /// The nodes whose removal does not wait for their recordings, in order.
+    #[prost(uint64, repeated, tag = "2")]
+    pub abandoned: ::prost::alloc::vec::Vec<u64>,
 }
 /// A command that concerns an incident. Users send `note`; nodes send the others.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -12909,7 +13370,7 @@ pub struct Submission {
     /// The command. Required.
     #[prost(
         oneof = "submission::Command",
-        tags = "4, 5, 6, 7, 8, 9, 11, 12, 13, 17, 18, 19, 25, 26, 27, 28, 30, 31, 36, 45, 46, 47, 120"
+        tags = "4, 5, 6, 7, 8, 9, 11, 12, 13, 17, 18, 19, 25, 26, 27, 28, 30, 31, 36, 45, 46, 47, 120, 130, 140"
     )]
     pub command: ::core::option::Option<submission::Command>,
 }
@@ -12967,6 +13428,12 @@ pub mod submission {
         /// Since feature level 7.
         #[prost(message, tag = "120")]
         PhonePin(super::PhonePinCommand),
+        /// Since feature level 7.
+        #[prost(message, tag = "130")]
+        Backup(super::BackupCommand),
+        /// Since feature level 7.
+        #[prost(message, tag = "140")]
+        Holder(super::HolderCommand),
     }
 }
 /// A command of any group.
@@ -12975,7 +13442,7 @@ pub struct AnyCommand {
     /// Required.
     #[prost(
         oneof = "any_command::Command",
-        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 18, 19, 20, 21, 22, 23, 28, 45, 46, 47, 120"
+        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 18, 19, 20, 21, 22, 23, 28, 45, 46, 47, 120, 130, 140"
     )]
     pub command: ::core::option::Option<any_command::Command>,
 }
@@ -13033,6 +13500,12 @@ pub mod any_command {
         /// Since feature level 7.
         #[prost(message, tag = "120")]
         PhonePin(super::PhonePinCommand),
+        /// Since feature level 7.
+        #[prost(message, tag = "130")]
+        Backup(super::BackupCommand),
+        /// Since feature level 7.
+        #[prost(message, tag = "140")]
+        Holder(super::HolderCommand),
     }
 }
 /// One item of a snapshot, at most 128 KiB.
@@ -13041,7 +13514,7 @@ pub struct SnapshotItem {
     /// Required.
     #[prost(
         oneof = "snapshot_item::Item",
-        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 15, 11, 12, 13, 16, 17, 18, 19, 20, 21, 22, 23, 24, 25, 26, 27, 28, 29, 30, 31, 32, 33, 34, 35, 36, 37, 43, 44, 45, 49, 50, 51, 52, 53, 54, 55, 56, 57, 58, 59, 60, 61, 62, 63, 64, 65, 66, 67, 70, 85, 90, 78, 95, 96, 97, 98, 99, 100, 101, 102, 103, 115, 120, 14"
+        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 15, 11, 12, 13, 16, 17, 18, 19, 20, 21, 22, 23, 24, 25, 26, 27, 28, 29, 30, 31, 32, 33, 34, 35, 36, 37, 43, 44, 45, 49, 50, 51, 52, 53, 54, 55, 56, 57, 58, 59, 60, 61, 62, 63, 64, 65, 66, 67, 70, 85, 90, 78, 95, 96, 97, 98, 99, 100, 101, 102, 103, 115, 120, 130, 131, 132, 140, 14"
     )]
     pub item: ::core::option::Option<snapshot_item::Item>,
 }
@@ -13269,6 +13742,18 @@ pub mod snapshot_item {
         /// By agent. Since feature level 7.
         #[prost(message, tag = "120")]
         PhonePin(super::PhonePin),
+        /// At most once. Since feature level 7.
+        #[prost(message, tag = "130")]
+        BackupState(super::BackupState),
+        /// By node. Since feature level 7.
+        #[prost(message, tag = "131")]
+        NodeBackups(super::NodeBackups),
+        /// By site. Since feature level 7.
+        #[prost(message, tag = "132")]
+        SiteLaunchOptions(super::SiteLaunchOptions),
+        /// At most once. Since feature level 7.
+        #[prost(message, tag = "140")]
+        HolderAssignments(super::HolderAssignments),
         /// Last, once.
         #[prost(message, tag = "14")]
         Trailer(super::SnapshotTrailer),
@@ -13301,22 +13786,6 @@ pub struct Entry {
     /// one is rejected individually.
     #[prost(bytes = "bytes", repeated, tag = "3")]
     pub submissions: ::prost::alloc::vec::Vec<::prost::bytes::Bytes>,
-}
-/// A record that keeps an asset for as long as a contact's record: a voicemail, a screenshot or a file that an agent sent.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct ContactFile {
-    /// The contact.
-    #[prost(string, tag = "1")]
-    pub contact: ::prost::alloc::string::String,
-    /// Required.
-    #[prost(message, optional, tag = "2")]
-    pub asset: ::core::option::Option<Asset>,
-    /// An encoded Attributes message with the customer's identifiers, each as a `customer` attribute.
-    #[prost(bytes = "bytes", tag = "3")]
-    pub about: ::prost::bytes::Bytes,
-    /// Whether the file is the contact's voicemail. Otherwise a message names it.
-    #[prost(bool, tag = "4")]
-    pub is_voicemail: bool,
 }
 /// The prefix common to all record versions, used to check whether the rest can be decoded.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
@@ -14520,7 +14989,7 @@ pub struct BackupEnd {
     #[prost(bytes = "bytes", tag = "3")]
     pub checksum: ::prost::bytes::Bytes,
 }
-/// An incremental backup in a bucket (docs/reference/backup-format.md).
+/// An incremental backup in a bucket or directory (docs/reference/backup-format.md).
 #[derive(Clone, PartialEq, ::prost::Message)]
 #[prost(skip_debug)]
 pub struct BackupManifest {
@@ -14534,7 +15003,17 @@ pub struct BackupManifest {
     #[prost(bytes = "bytes", tag = "3")]
     pub skeleton: ::prost::bytes::Bytes,
 }
-/// One upload of a record file or an asset.
+/// A list of erasures, objections and revocations in an archive, as the order of its parts. Since feature level 7.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct BackupListParts {
+    /// The parts of the text that lists the erased customers.
+    #[prost(message, repeated, tag = "1")]
+    pub erased: ::prost::alloc::vec::Vec<BackupObject>,
+    /// The parts of a `Safeguards` message. Empty if the list has none.
+    #[prost(message, repeated, tag = "2")]
+    pub safeguards: ::prost::alloc::vec::Vec<BackupObject>,
+}
+/// One upload of a record file, an asset or a part of a list.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct BackupObject {
     /// A keyed hash that identifies the content: 16 bytes.
