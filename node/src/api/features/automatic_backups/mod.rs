@@ -8,7 +8,7 @@ use acd::features::backups::limits::GATEWAY_TOML_BYTES_MAX;
 use acd::features::backups::{SiteLaunchOptions, gateway_toml_scope, secret_scope};
 use acd::features::channels::limits::SECRET_BYTES_MAX;
 use acd::features::sign_in::gateway_principal;
-use acd::ids::{NodeId, PrincipalId, SiteId};
+use acd::ids::{PrincipalId, SiteId};
 use acd::rejection::Rejection;
 use acd::reply::Reply;
 use acd::roles::Role::{Admin, Gateway, Node, Operator};
@@ -78,7 +78,7 @@ fn group(command: Command) -> Group {
 /// Returns whether `principal` is the gateway of `site`, or one of its nodes.
 fn belongs_to(centre: &Centre, principal: &PrincipalId, site: &SiteId) -> bool {
     match node_of(principal) {
-        Some(node) => centre.nodes().any(|member| member == (NodeId(node), site)),
+        Some(node) => centre.nodes().any(|member| member == (node, site)),
         None => gateway_principal(site).is_ok_and(|gateway| gateway == *principal),
     }
 }
