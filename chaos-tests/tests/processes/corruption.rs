@@ -141,7 +141,8 @@ async fn damaged_data_is_rejected_or_repaired() {
     for per_mille in [100, 500, 990, 1_000] {
         let chunk = list_files(&node.reset_data_dir().join("log"), ".wal").pop().expect("a chunk");
         flip_bit(&chunk, per_mille);
-        let expected = ["E-LOG-DAMAGED", name(&chunk), "except for `island` and `backups`"];
+        let expected =
+            ["E-LOG-DAMAGED", name(&chunk), "except for `island`, `backups` and `recording-store`"];
         node.assert_start_fails(1, &expected);
     }
     let chunk = list_files(&node.reset_data_dir().join("log"), ".wal").pop().expect("a chunk");

@@ -180,12 +180,12 @@ impl StorageError {
             }
             Self::NoMarker { .. } => "mount the correct disk, or rejoin the cluster as a new node",
             Self::MarkerDamaged { .. } => {
-                "stop using this disk: copy only `island` and `backups` to a data directory on \
+                "stop using this disk: copy only `island`, `backups` and `recording-store` to a data directory on \
                  another disk, and rejoin the cluster there"
             }
             Self::LogDamaged { .. } => {
                 "acknowledged entries may be lost, so this node must not run: keep a copy of its \
-                 data directory, empty it except for `island` and `backups`, rejoin the cluster \
+                 data directory, empty it except for `island`, `backups` and `recording-store`, rejoin the cluster \
                  with a different address, then remove the old node"
             }
             Self::UnexpectedFile { .. } => {
@@ -199,7 +199,7 @@ impl StorageError {
             }
             Self::SnapshotDamaged { .. } => {
                 "do not use this snapshot: check the disk, empty the data directory except for \
-                 `island` and `backups`, and rejoin the cluster"
+                 `island`, `backups` and `recording-store`, and rejoin the cluster"
             }
             Self::UnknownFeatureLevel { .. } => {
                 "upgrade this node and restart it; it will resume where it stopped"

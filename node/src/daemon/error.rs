@@ -61,7 +61,7 @@ impl Explain for DaemonError {
                 tr!("node-no-members-cause", file = dir),
                 "if this cluster has never run, restore founding.toml as written by \
                  `quorumcall-node bootstrap`; otherwise empty the data directory except for \
-                 `island` and `backups`, and rejoin the node",
+                 `island`, `backups` and `recording-store`, and rejoin the node",
             ),
             Self::Metrics { listen, error } => {
                 let what = tr!("node-metrics-bind-failed", listen);

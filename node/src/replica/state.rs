@@ -34,7 +34,7 @@ pub enum HaltReason {
     #[error(
         "this node's state has diverged from the majority's since the checkpoint at log index \
          {index} (local hash {own:032x}), so the node has halted. Copy its data directory for \
-         analysis, empty it except for `island` and `backups`, and rejoin"
+         analysis, empty it except for `island`, `backups` and `recording-store`, and rejoin"
     )]
     Diverged {
         index: u64,
@@ -50,14 +50,14 @@ pub enum HaltReason {
     /// The cluster has removed this node.
     #[error(
         "this node was removed from the cluster, or its certificate was revoked. Node IDs are \
-         never reused: to bring this machine back, empty its data directory except for `island` \
-         and `backups`, and rejoin. The new node merges any calls from island mode"
+         never reused: to bring this machine back, empty its data directory except for `island`, \
+         `backups` and `recording-store`, and rejoin. The new node merges any calls from island mode"
     )]
     Removed,
     /// A log entry is missing.
     #[error(
         "the log has a gap: expected entry {expected}, found entry {index}. Copy the node's data \
-         directory for analysis, empty it except for `island` and `backups`, and rejoin"
+         directory for analysis, empty it except for `island`, `backups` and `recording-store`, and rejoin"
     )]
     OutOfOrder {
         index: u64,

@@ -125,7 +125,7 @@ recover-plan-undecided-entries = { $count ->
    *[other] { $count } later entries may or may not have been acknowledged: they will be committed
 }
 recover-records-lost = the records of log entries { $from } to { $to } are lost: this node does not have them
-recover-rejoin-others = on the other machines, empty the data directories except for `island` and `backups`, then rejoin each as a new site:
+recover-rejoin-others = on the other machines, empty the data directories except for `island`, `backups` and `recording-store`, then rejoin each as a new site:
 recover-report-invalid = { $file } is not a report of a surviving node
 recover-resuming = resuming an interrupted recovery
 recover-revocations-lost = certificates whose revocation reached only the lost nodes are valid again:
@@ -145,11 +145,10 @@ restore-erase-again = erase them again: quorumcall customer erase
 restore-erased-customers-warning = CUSTOMERS ERASED since { $taken } HAVE BEEN RESTORED: exclude them with --erased FILE, or
 restore-identities-valid = previously issued user and machine identities remain valid
 restore-new-ca-warning = THE CLUSTER HAS A NEW CA: previously issued identities are no longer valid
-restore-no-erased-list-warning = warning: no list of erased customers was given, so customers erased since this backup will be restored. If there are any, stop now and add --erased FILE with the latest output of `quorumcall customer erased`
 restore-not-an-admin = { $named } does not have the admin role in this cluster
 restore-not-empty = cannot restore into { $file }
 restore-old-nodes-rejected = any nodes of the old cluster that are still running will be rejected: stop them,
-restore-old-nodes-rejoin = empty their data directories except for `island` and `backups`, and rejoin them
+restore-old-nodes-rejoin = empty their data directories except for `island`, `backups` and `recording-store`, and rejoin them
 restore-record-files = { $count ->
     [one] { $count } record file restored
    *[other] { $count } record files restored

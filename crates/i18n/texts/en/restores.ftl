@@ -1,8 +1,8 @@
 ### What protects customers and other backups during a restore.
 
-advice-old-nodes = Two clusters may be serving the same customers. Stop every node of the old cluster, empty its data directory except for `island` and `backups`, and join it again.
+advice-old-nodes = Two clusters may be serving the same customers. Stop every node of the old cluster, empty its data directory except for `island`, `backups` and `recording-store`, and join it again.
 advice-restore-held = This work may have been completed after the backup. Drop completed items with `quorumcall snapshot discard`, and release the rest with `quorumcall snapshot resume`.
-advice-retention-resumes = The restore may have shortened a queue's `recording.keep`, and no backup has the recordings. Check each period, and then acknowledge this alarm.
+advice-retention-resumes = The restore may have shortened a queue's `recording.keep`, and backups may not have the recordings. Check each period, and then acknowledge this alarm.
 backup-check-failure-not-recorded = warning: the failed check is not in the audit log: { $why }
 backup-check-needs-quorum = warning: no reachable node has a quorum, so the audit log may lack this check. Repeat the check once `quorumcall cluster status` succeeds
 backup-node-lacks-records = the node at { $node } lacks some record files

@@ -47,7 +47,7 @@ pub enum NodeVerb {
     /// the cluster.
     ///
     /// The node number is never reused; to rejoin the machine, empty its data directory except for
-    /// `island` and `backups`.
+    /// `island`, `backups` and `recording-store`.
     Remove(DemoteArgs),
     /// Cancel the retirement of a node that is still a member.
     #[command(visible_alias = "cancel-remove")]
