@@ -287,7 +287,7 @@ groups:
             this node.
           runbook: docs/operations.md#node-certificate-expiring
 
-      # Each node reports the backups that it handled. The range keeps the value of a node that is down.
+      # Each node reports its automatic and manual backups. The range keeps the value of a node that is down.
       - alert: QuorumcallBackupTooOld
         expr: >-
           time() - max by (job) (max_over_time(quorumcall_backup_last_timestamp_seconds[26h])) > 26 * 3600
@@ -296,7 +296,30 @@ groups:
         annotations:
           summary: "{{ $labels.job }} has no backup from the last 26 hours"
           description: >-
-            No backup has succeeded. Check journalctl -u quorumcall-backup, or the backup CronJob.
+            No backup has succeeded. Run quorumcall snapshot status.
+          runbook: docs/operations.md#backup-overdue
+
+      - alert: QuorumcallOffSiteBackupTooOld
+        expr: time() - max by (job) (quorumcall_backup_off_site_last_timestamp_seconds) > 26 * 3600
+        for: 1h
+        labels: { severity: ticket }
+        annotations:
+          summary: "{{ $labels.job }} has no off-site backup from the last 26 hours"
+          description: >-
+            Uploads to the off-site destination are failing. Run quorumcall snapshot status.
+          runbook: docs/operations.md#backup-overdue
+
+      # A timer or CronJob that has stopped. A single manual backup raises no alert.
+      - alert: QuorumcallBackupJobStopped
+        expr: >-
+          time() - max by (job) (max_over_time(quorumcall_backup_manual_last_timestamp_seconds[26h])) > 26 * 3600
+          and sum by (job) (changes(quorumcall_backup_manual_last_timestamp_seconds[7d])) >= 3
+        for: 1h
+        labels: { severity: ticket }
+        annotations:
+          summary: "The backup job of {{ $labels.job }} has not succeeded for 26 hours"
+          description: >-
+            Check journalctl -u quorumcall-backup, or the backup CronJob.
           runbook: docs/operations.md#backup-overdue
 
       - alert: QuorumcallRestoreCheckTooOld
@@ -307,7 +330,7 @@ groups:
         annotations:
           summary: "{{ $labels.job }} has no successful restore check from the last 8 days"
           description: >-
-            Restore checks have stopped or are failing. Run quorumcall snapshot check.
+            Restore checks have stopped or are failing. Run quorumcall snapshot status.
           runbook: docs/operations.md#backup-overdue
 
       - alert: QuorumcallExportTooOld

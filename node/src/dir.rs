@@ -13,6 +13,15 @@ const LOST_AND_FOUND: &str = "lost+found";
 /// The name of the subdirectory that holds island data. A replacement node on the same disk merges
 /// that data.
 pub const ISLANDS: &str = "island";
+/// The name of the subdirectory that holds the automatic backups by default. A replacement node on
+/// the same disk keeps them until they expire.
+pub const BACKUPS: &str = "backups";
+/// The name of the subdirectory that holds a default holder's recordings. A replacement node on the
+/// same disk takes them over.
+pub const RECORDINGS: &str = "recording-store";
+
+/// The name of the node's directory within a site's directory of `quorumcall serve`.
+pub const SITE_NODE: &str = "node";
 
 /// Creates a directory accessible only to its owner, unless it already exists.
 pub fn create_private(path: &Path) -> io::Result<()> {

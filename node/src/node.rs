@@ -1,7 +1,7 @@
 //! The handle to a running node, used by the API, joining, metrics and the daemon.
 
 use std::pin::pin;
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock, Weak};
 use std::time::Duration;
 
 use acd::Centre;
@@ -11,6 +11,7 @@ use acd::time::LogTime;
 use openraft::errors::Fatal;
 use openraft_rt::watch::WatchReceiver;
 use openraft_rt::{AsyncRuntime, Instant as _, Select2};
+use storage::SnapshotStore;
 use storage::dashboard_snapshots::ScreenStore;
 use storage::events::EventStore;
 use storage::observations::ObservationStore;
@@ -18,8 +19,10 @@ use storage::read_audit::ReadAuditOutbox;
 use storage::records::RecordStore;
 use tokio::sync::Semaphore;
 
+use crate::api::LocalHolder;
 use crate::assets::Assets;
 use crate::drill::Fence;
+use crate::environment::Disk;
 use crate::leader::{Leadership, last_quorum_response};
 use crate::log_time::LogClock;
 use crate::peers::{MemberDirectory, OwnVitals, PeerProbes, Peers, Vitals};
@@ -99,6 +102,8 @@ pub(crate) struct NodeInner<RT: AsyncRuntime> {
     pub(crate) peers: Peers<RT>,
     pub(crate) peer_probes: PeerProbes,
     pub(crate) leadership: Leadership<RT>,
+    pub(crate) disk: Arc<dyn Disk>,
+    pub(crate) snapshots: Arc<SnapshotStore>,
     pub(crate) records: Arc<RecordStore>,
     pub(crate) events: Arc<EventStore>,
     pub(crate) dashboard_snapshots: Arc<ScreenStore>,
@@ -113,6 +118,8 @@ pub(crate) struct NodeInner<RT: AsyncRuntime> {
     pub(crate) streams: Streams<RT>,
     pub(crate) fence: Fence,
     pub(crate) vitals: OwnVitals,
+    /// Set when the services start. They own it, because it refers to the node.
+    pub(crate) local_holder: OnceLock<Weak<LocalHolder<RT>>>,
     pub(crate) ca_key_presence: crate::identity::CaKeyPresence,
     pub(crate) shutdown: Shutdown,
 }
@@ -272,6 +279,19 @@ impl<RT: AsyncRuntime> Node<RT> {
 
     pub(crate) fn peers(&self) -> &Peers<RT> {
         &self.inner.peers
+    }
+
+    /// Returns the data directory.
+    pub(crate) fn disk(&self) -> &Arc<dyn Disk> {
+        &self.inner.disk
+    }
+
+    pub(crate) fn snapshots(&self) -> &Arc<SnapshotStore> {
+        &self.inner.snapshots
+    }
+
+    pub(crate) fn local_holder(&self) -> &OnceLock<Weak<LocalHolder<RT>>> {
+        &self.inner.local_holder
     }
 
     pub fn records(&self) -> &Arc<RecordStore> {

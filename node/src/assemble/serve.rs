@@ -77,6 +77,7 @@ impl<RT: AsyncRuntime> Assembly<RT> {
             events: self.storage.events.clone(),
             dashboard_snapshots: self.storage.dashboard_snapshots.clone(),
             assets: self.assets(),
+            backups_dir: self.config.backups_path(),
             leadership: leadership.clone(),
             fence: self.fence.clone(),
             secret_store: self.secret_store.clone(),
@@ -120,6 +121,8 @@ impl<RT: AsyncRuntime> Assembly<RT> {
             directory: self.directory.clone(),
             peer_probes: self.peer_probes.clone(),
             leadership,
+            disk: self.storage.disk.clone(),
+            snapshots: self.storage.snapshots.clone(),
             records: self.storage.records.clone(),
             events: self.storage.events.clone(),
             dashboard_snapshots: self.storage.dashboard_snapshots.clone(),
@@ -133,6 +136,7 @@ impl<RT: AsyncRuntime> Assembly<RT> {
             streams: streams.clone(),
             fence: self.fence.clone(),
             vitals: self.vitals.clone(),
+            local_holder: Default::default(),
             ca_key_presence: ca_key_presence.clone(),
             shutdown: self.shutdown.clone(),
         });
@@ -208,14 +212,8 @@ impl<RT: AsyncRuntime> Assembly<RT> {
             .add_service(
                 CommandsServer::new(commands).max_decoding_message_size(submit::MESSAGE_BYTES_MAX),
             );
-        let Storage { disk, snapshots, records, .. } = &self.storage;
-        let backups = BackupsService::new(
-            node.clone(),
-            snapshots.clone(),
-            records.clone(),
-            disk.clone(),
-            self.secret_store.clone(),
-        );
+        let Storage { disk, records, .. } = &self.storage;
+        let backups = BackupsService::new(node.clone(), self.secret_store.clone());
         let joining = JoiningService::new(
             node.clone(),
             self.peers.clone(),

@@ -20,11 +20,11 @@ use crate::identity::ClusterId;
 use crate::raft::NodeId;
 use crate::raft::stored::{log_id_to_stored, member_to_stored};
 
-pub(crate) struct BackupInputs {
+pub(super) struct BackupInputs {
     pub cluster: ClusterId,
     pub name: String,
     pub node: NodeId,
-    /// Wall-clock time at which the backup is taken, in milliseconds since the Unix epoch.
+    /// The time at which the backup is taken, in milliseconds since the Unix epoch.
     pub taken_ms: u64,
     pub snapshot: Snapshot,
     pub disk: Arc<dyn Disk>,
@@ -47,6 +47,7 @@ pub(crate) struct BackupInputs {
 
 /// A backup being streamed. Each chunk is read on demand.
 pub(crate) struct BackupChunks {
+    taken_ms: u64,
     writer: Writer,
     ready: VecDeque<Bytes>,
     payload: Option<PayloadReader>,
@@ -71,7 +72,7 @@ impl BackupChunks {
     /// # Errors
     ///
     /// Returns [`StorageError::Io`] if a file cannot be opened.
-    pub fn start(inputs: BackupInputs) -> Result<Self, StorageError> {
+    pub(super) fn start(inputs: BackupInputs) -> Result<Self, StorageError> {
         let BackupInputs {
             cluster,
             name,
@@ -111,6 +112,7 @@ impl BackupChunks {
         let (mut writer, start) = Writer::begin();
         let head = writer.item(Item::Head(head));
         Ok(Self {
+            taken_ms,
             writer,
             ready: VecDeque::from([start, head]),
             payload: Some(snapshot.payload()),
@@ -126,6 +128,11 @@ impl BackupChunks {
             stored,
             ended: false,
         })
+    }
+
+    /// Returns the time that dates the backup, in milliseconds since the Unix epoch.
+    pub fn taken_ms(&self) -> u64 {
+        self.taken_ms
     }
 
     /// Returns the next chunk, or `None` once the backup is complete. Blocks on I/O.

@@ -1,4 +1,4 @@
-//! Backup and restore of a whole cluster as a single file.
+//! Backup and restore of a whole cluster.
 //!
 //! ```text
 //! save     linearizable read ─▶ a snapshot at or after it ─▶ state ┐
@@ -8,30 +8,36 @@
 //! restore  verify the whole file ─▶ records, new epoch, identity ─▶ a new node's directory
 //! ```
 //!
-//! An incremental backup omits the segments and assets that the client has. The client assembles a
-//! single file before it restores one.
+//! An incremental backup omits the segments and assets that its archive has. The node's own schedule
+//! (`crate::daemon`) is a client like any other, but reads the chunks in process.
 //!
 //! The CA key leaves a voter only for another voter, or in sealed form. A restore starts a new
 //! epoch on a new node, like a recovery from quorum loss (`crate::recovery`).
 
 mod chunks;
-mod erasures;
+mod destination;
 mod error;
 mod last_backup;
-mod objections;
+pub(crate) mod list;
+mod pending_erasure;
+mod producer;
 mod restore;
-mod safeguards;
 mod sealed;
-mod source;
 mod stored_objects;
 #[cfg(test)]
 mod tests;
 
-pub(crate) use chunks::{BackupChunks, BackupInputs};
+pub(crate) use chunks::BackupChunks;
+pub(crate) use destination::{
+    DestinationError, destination_directory, open_destination, test_destination,
+};
 pub use error::BackupError;
 pub(crate) use last_backup::{LAST_BACKUP, LAST_EXPORT, LAST_RESTORE_CHECK};
-pub use restore::{Request, Restored, restore};
-pub use safeguards::{Reapplied, SavedList};
+pub(crate) use producer::{BackupOptions, check_events, start_backup};
+pub use restore::{
+    AppliedList, BackupFacts, KEPT_ENTRIES, NewNode, Reapplied, RestorePrompts, RestoreRequest,
+    Restored, SiteFacts, check, check_restore, restore,
+};
 pub use sealed::Passphrase;
 pub(crate) use sealed::seal;
 pub(crate) use stored_objects::StoredObjects;

@@ -3,7 +3,7 @@
 use std::fmt;
 use std::path::Path;
 
-use proto::encrypted::{ITERATIONS, key};
+use proto::encrypted::key;
 use proto::passphrase;
 use proto::stored::v1::SealedAuthority;
 use ring::aead::{Aad, NONCE_LEN, Nonce};
@@ -43,7 +43,7 @@ impl Passphrase {
     /// Returns the variants of the passphrase to try when decrypting a backup, because clients
     /// normalise a passphrase before encrypting with it.
     pub(super) fn candidates(&self) -> Vec<String> {
-        passphrase::candidates(&self.0)
+        backup::passphrase::candidates(&self.0)
     }
 }
 
@@ -51,7 +51,7 @@ fn associated_data(cluster: ClusterId, iterations: u32, salt: &[u8]) -> Aad<Vec<
     Aad::from([&cluster.0.to_be_bytes()[..], &iterations.to_be_bytes(), salt].concat())
 }
 
-/// Encrypts the CA certificate and key. Blocks for about a third of a second.
+/// Encrypts the CA certificate and key. Blocks for up to a third of a second.
 ///
 /// # Errors
 ///
@@ -65,14 +65,15 @@ pub(crate) fn seal(
     let drawn = chance.fill(&mut salt).and_then(|()| chance.fill(&mut nonce));
     let failed = |_| IdentityError::Crypto { reason: "encryption failed".to_owned() };
     drawn.map_err(failed)?;
-    let key = key(passphrase.0.as_bytes(), ITERATIONS, &salt);
+    let iterations = backup::passphrase::iterations(&passphrase.0);
+    let key = key(passphrase.0.as_bytes(), iterations, &salt);
     let key = key.ok_or(ring::error::Unspecified).map_err(failed)?;
     let mut sealed = ca.to_pem().into_bytes();
-    let bound = associated_data(ca.cluster(), ITERATIONS, &salt);
+    let bound = associated_data(ca.cluster(), iterations, &salt);
     let nonce_used = Nonce::assume_unique_for_key(nonce);
     key.seal_in_place_append_tag(nonce_used, bound, &mut sealed).map_err(failed)?;
     Ok(SealedAuthority {
-        iterations: ITERATIONS,
+        iterations,
         salt: salt.to_vec().into(),
         nonce: nonce.to_vec().into(),
         sealed: sealed.into(),

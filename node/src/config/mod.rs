@@ -9,6 +9,8 @@
 //!                                    # chosen by the system
 //! data = "."                         # data directory, relative to this file
 //! # recordings_dir = "recordings"    # makes this node a holder of call recordings
+//! # default_holder = false           # the cluster never chooses this node to hold recordings
+//! # backups_dir = "/mnt/backups"     # default: `backups` in the data directory
 //! profile = "metro"                  # or "city" or "wan"; or use [timing]
 //! # threads = 2                      # default: 1
 //!
@@ -66,8 +68,12 @@ pub struct NodeConfig {
     /// The source address of connections to other nodes, or `None` to let the system choose.
     pub source: Option<IpAddr>,
     pub data: PathBuf,
-    /// The directory for call recordings, or `None` if this node holds none.
+    /// The directory for call recordings, which makes this node a holder.
     pub recordings_dir: Option<PathBuf>,
+    /// Whether the cluster may choose this node to hold recordings in its data directory.
+    pub default_holder: bool,
+    /// The directory for automatic backups, or `None` for the [default](Self::backups_path).
+    pub backups_dir: Option<PathBuf>,
     pub timing: Timing,
     /// Number of threads for connections, Raft and the state machine, or `None` for the default.
     pub threads: Option<usize>,
@@ -171,6 +177,8 @@ impl NodeConfig {
             source: None,
             data,
             recordings_dir: None,
+            default_holder: true,
+            backups_dir: None,
             timing: profile.timing(),
             threads: None,
             log: LogSettings::default(),
@@ -178,6 +186,11 @@ impl NodeConfig {
             limits: Limits::default(),
             metrics: None,
         }
+    }
+
+    /// Returns the directory for automatic backups.
+    pub fn backups_path(&self) -> PathBuf {
+        self.backups_dir.clone().unwrap_or_else(|| self.data.join(crate::dir::BACKUPS))
     }
 
     /// Loads `node.toml`, and applies the `QUORUMCALL_NODE__*` environment variables.

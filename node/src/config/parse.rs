@@ -31,6 +31,8 @@ struct RawNodeConfig {
     source: Option<Spanned<String>>,
     data: Option<String>,
     recordings_dir: Option<String>,
+    default_holder: Option<bool>,
+    backups_dir: Option<String>,
     profile: Option<Spanned<Profile>>,
     timing: Option<Spanned<RawTiming>>,
     threads: Option<Spanned<i64>>,
@@ -230,6 +232,8 @@ fn validate(source: &ConfigSource<'_>, written: RawNodeConfig) -> Result<NodeCon
         source: written.source.map(|ip| source.validate_ip("source", &ip)).transpose()?,
         data: dir.join(written.data.as_deref().unwrap_or("")),
         recordings_dir: written.recordings_dir.filter(|it| !it.is_empty()).map(|it| dir.join(it)),
+        default_holder: written.default_holder.unwrap_or(true),
+        backups_dir: written.backups_dir.filter(|it| !it.is_empty()).map(|it| dir.join(it)),
         timing: read_timing(source, written.profile, written.timing)?,
         threads: match written.threads {
             None => None,

@@ -36,6 +36,12 @@ fn write(config: &NodeConfig, out: &mut String) -> fmt::Result {
     if let Some(dir) = config.recordings_dir.as_ref().and_then(|dir| dir.to_str()) {
         writeln!(out, "recordings_dir = {}", to_toml_string(dir))?;
     }
+    if !config.default_holder {
+        writeln!(out, "default_holder = false")?;
+    }
+    if let Some(dir) = config.backups_dir.as_ref().and_then(|dir| dir.to_str()) {
+        writeln!(out, "backups_dir = {}", to_toml_string(dir))?;
+    }
     if let Some(threads) = config.threads {
         writeln!(out, "threads = {threads}")?;
     }

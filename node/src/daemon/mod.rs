@@ -7,6 +7,7 @@
 //!
 //! Simulations assemble a [`Node`] themselves; everything that needs a real machine lives here.
 
+mod backups;
 mod error;
 mod islands;
 mod log_erasure;
@@ -139,6 +140,7 @@ impl Daemon {
             Some(source) => Arc::new(TcpConnectorFrom { source }),
         };
         let (data, timing) = (config.data.clone(), config.timing);
+        let backups_dir = config.backups_path();
         let islands = Arc::new(FileIslandDirs::of(&data));
         let to_close = bootstrap.as_ref().map(|bootstrap| (dir, bootstrap.members.len()));
         let node = Node::start(Deps {
@@ -147,7 +149,7 @@ impl Daemon {
             members,
             bootstrap,
             credentials: credentials.clone(),
-            secret_store,
+            secret_store: secret_store.clone(),
             log: log.clone(),
             last_timestamp,
             disk: Arc::new(disk),
@@ -163,7 +165,10 @@ impl Daemon {
         })
         .await?;
         let leader_changes = Arc::new(Counter::default());
+        let scheduler =
+            backups::Scheduler::new(node.clone(), secret_store, data.clone(), backups_dir);
         let mut background_tasks = vec![
+            TokioRuntime::spawn(backups::run(scheduler)),
             TokioRuntime::spawn(upkeep::log_leader_changes(node.clone(), leader_changes.clone())),
             TokioRuntime::spawn(upkeep::save_durable_position(node.clone(), log.clone())),
             TokioRuntime::spawn(log_erasure::purge_after_erasures(node.clone(), log.clone())),

@@ -4,6 +4,7 @@ use std::fmt;
 use std::path::Path;
 
 use acd::ids::{NodeId, PrincipalId};
+use backup::RecoveryKey;
 use rand::{Rng, RngExt};
 use rcgen::string::Ia5String;
 use rcgen::{
@@ -60,6 +61,11 @@ impl CertificateAuthority {
     /// Derives the key that encrypts channels' secrets.
     pub fn sealing_key(&self) -> SealingKey {
         SealingKey::derive(self.issuer.key().serialized_der())
+    }
+
+    /// Derives the key that encrypts backups.
+    pub fn recovery_key(&self) -> RecoveryKey {
+        RecoveryKey::derive(self.issuer.key().serialized_der())
     }
 
     /// Returns the CA certificate.

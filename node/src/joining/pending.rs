@@ -16,7 +16,7 @@ use storage::disk_identity::MARKER;
 use super::{JOINED_FILE, JoinError, JoinGrant, JoinedRecord, Token};
 use crate::bootstrap::{CONFIG_FILE, IDENTITY_FILE};
 use crate::config::{NodeConfig, Profile};
-use crate::dir::{ISLANDS, create_private, is_empty};
+use crate::dir::{BACKUPS, ISLANDS, RECORDINGS, create_private, is_empty};
 use crate::identity::{NewKey, parse_hex, read_private, write_private};
 
 /// Name of the file that records a join in progress.
@@ -88,7 +88,7 @@ impl PendingJoin {
         let lock = File::open(dir).ok().filter(|dir| dir.try_lock().is_ok());
         // An early crash may have left the temporary file behind.
         let unfinished = format!("{PENDING_FILE}.new");
-        let allowed: [&str; 3] = [PENDING_FILE, &unfinished, ISLANDS];
+        let allowed = [PENDING_FILE, &unfinished, ISLANDS, BACKUPS, RECORDINGS];
         let has_others = !is_empty(dir, &allowed).map_err(failed)?;
         if path.exists() {
             let written = RawPendingJoin::read(dir)?;
@@ -106,8 +106,8 @@ impl PendingJoin {
         } else if has_others {
             return Err(refused(
                 "the directory contains files that do not belong to a joining node",
-                "specify a directory that is empty or does not exist; a node with a wiped disk \
-                 rejoins under a new id",
+                "specify a new directory; to rejoin a former node, empty its directory except for \
+                 `island`, `backups` and `recording-store`",
             ));
         }
         let pending = Self {

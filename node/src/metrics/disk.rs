@@ -9,7 +9,7 @@ use storage::FileLog;
 use storage::records::Period;
 
 use super::histogram::write_histogram;
-use crate::backup::{LAST_BACKUP, LAST_EXPORT, LAST_RESTORE_CHECK};
+use crate::backup::LAST_EXPORT;
 use crate::environment::{Disk as _, RealDisk};
 use crate::node::Node;
 use crate::runtime::TokioRuntime;
@@ -135,17 +135,7 @@ pub(super) fn write(
         "Number of contacts' files that this node lacks; they are fetched from peers.",
         node.own_vitals().files.missing(node.records()).map(|count| count as u64),
     )?;
-    page.write_gauge(
-        "quorumcall_backup_last_timestamp_seconds",
-        "Unix time of the last backup that was verified through this node, or sent by it before \
-         feature level 5; 0 if none. The maximum over all nodes is the cluster's last backup.",
-        Some(LAST_BACKUP.load(&RealDisk::new(data)).unwrap_or(0) / 1_000),
-    )?;
-    page.write_gauge(
-        "quorumcall_restore_check_last_timestamp_seconds",
-        "Unix time of the last successful restore check that this node recorded; 0 if none.",
-        Some(LAST_RESTORE_CHECK.load(&RealDisk::new(data)).unwrap_or(0) / 1_000),
-    )?;
+    super::backups::write(page, node, data)?;
     page.write_gauge(
         "quorumcall_export_last_timestamp_seconds",
         "Unix time of the last successful `report export` that this node recorded; 0 if none.",

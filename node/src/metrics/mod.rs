@@ -17,6 +17,7 @@
 //!
 //! Simulations do not run this module, since it uses a real socket and clock.
 
+mod backups;
 mod centre;
 mod credentials;
 mod disk;

@@ -5,12 +5,14 @@
 //! client side is in `peers`.
 
 mod arrivals;
+mod backups;
 mod compression;
 mod history;
 mod records;
 mod thrifty;
 
 use std::iter::repeat_n;
+use std::path::PathBuf;
 use std::sync::Arc;
 
 use acd::asset::Asset;
@@ -75,6 +77,8 @@ pub struct PeerService<RT: AsyncRuntime> {
     pub events: Arc<EventStore>,
     pub dashboard_snapshots: Arc<ScreenStore>,
     pub assets: Assets<RT>,
+    /// The directory of this node's automatic backups.
+    pub backups_dir: PathBuf,
     /// The fence that isolates this node during a drill.
     pub fence: Fence,
     pub secret_store: Arc<dyn SecretStore>,
@@ -150,6 +154,7 @@ impl<RT: AsyncRuntime> Peer for PeerService<RT> {
     type FetchEventsStream = BoxStream<'static, Result<v1::EventsChunk, Status>>;
     type FetchScreensStream = BoxStream<'static, Result<v1::ScreensChunk, Status>>;
     type FetchAssetStream = BoxStream<'static, Result<stored::AssetChunk, Status>>;
+    type FetchBackupFileStream = BoxStream<'static, Result<stored::AssetChunk, Status>>;
 
     async fn append(
         &self,
@@ -313,6 +318,24 @@ impl<RT: AsyncRuntime> Peer for PeerService<RT> {
         let asset = Asset::try_from(request.into_inner()).map_err(refused)?;
         self.assets.ensure_local(asset, Some(requester)).await?;
         Ok(Response::new(v1::StoreAssetResponse {}))
+    }
+
+    async fn list_backup_files(
+        &self,
+        request: Request<v1::ListBackupFilesRequest>,
+    ) -> Result<Response<v1::ListBackupFilesResponse>, Status> {
+        self.authorise_transfer(&request)?;
+        Ok(Response::new(v1::ListBackupFilesResponse { files: self.backup_files().await? }))
+    }
+
+    async fn fetch_backup_file(
+        &self,
+        request: Request<v1::FetchBackupFileRequest>,
+    ) -> Result<Response<Self::FetchBackupFileStream>, Status> {
+        let pacer = self.authorise_transfer(&request)?;
+        let v1::FetchBackupFileRequest { name, offset } = request.into_inner();
+        let part = self.read_backup_file(name, offset).await?;
+        Ok(Response::new(assets::send(part.into(), Some(pacer))))
     }
 
     async fn relay_service_report(
@@ -511,6 +534,7 @@ impl<RT: AsyncRuntime> Peer for PeerService<RT> {
             has_lost_files,
             recording_parts,
             lacks_recordings,
+            holder,
         } = self.vitals.read::<RT>();
         let lacks_records = self.records.is_index_incomplete();
         let confirmed = self.clock.last_quorum().map(|at| self.clock.time_at(at));
@@ -539,7 +563,8 @@ impl<RT: AsyncRuntime> Peer for PeerService<RT> {
             merged_until_ms: merge.merged_until.map(|until| until.0),
             has_unmerged_island: merge.has_island,
             lacks_assets: self.vitals.lacks_assets(view.centre()),
-            holds_recordings: self.vitals.holder.is_some(),
+            holds_recordings: holder.is_holder,
+            holder_report: Some(holder),
             recording_parts,
             lacks_recordings,
             has_damaged_recordings,

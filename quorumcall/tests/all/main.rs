@@ -9,6 +9,7 @@
 
 mod agent_planning;
 mod announcements;
+mod automatic_backups;
 mod bench;
 mod bootstrap;
 mod campaigns;
@@ -42,6 +43,7 @@ mod restore;
 mod roles;
 mod serve;
 mod serve_admin;
+mod serve_restore;
 mod site_removal;
 mod start;
 mod terminal;

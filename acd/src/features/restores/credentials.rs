@@ -33,6 +33,11 @@ impl Centre {
         }
     }
 
+    /// Returns the time of the latest change to a credential or a role since feature level 6.
+    pub fn credentials_changed_ms(&self) -> u64 {
+        self.features.restores.state.credentials_changed_ms
+    }
+
     /// Returns the safeguards, without the cluster's id, its members, the assets' contents and the
     /// [erasure times](Self::erasure_times_from). From feature level 6, the result does not depend on
     /// the time of the call.
@@ -164,6 +169,16 @@ impl Centre {
         if self.admins().any(|admin| self.subject(admin).is_none_or(|it| it.can_act(now))) {
             return Ok(None);
         }
+        self.add_fallback_admin(now).map(Some)
+    }
+
+    /// While restoring a backup, creates an admin for certificates that the CA key signs from `now`
+    /// on. Returns that admin.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the centre has no room for another principal.
+    pub fn add_fallback_admin(&mut self, now: LogTime) -> Result<PrincipalId, Rejection> {
         let admin = PrincipalId::new(FALLBACK_ADMIN)?;
         let roles = Roles::of(&[Role::Viewer, Role::Supervisor, Role::Operator, Role::Admin]);
         self.configure_principal(&admin, roles, None, None)?;
@@ -177,6 +192,6 @@ impl Centre {
             reactivated: false,
             ..self.subject_or_new(&admin)
         })?;
-        Ok(Some(admin))
+        Ok(admin)
     }
 }

@@ -278,6 +278,25 @@ impl Centre {
         poll(|| (self.query("report contacts --last 1")["incomplete"] == false).then_some(()));
     }
 
+    /// Restores every node's newest automatic backup, unless an earlier release is under test.
+    pub fn check_automatic_backups(&self) {
+        let status = self.query("snapshot status");
+        if status.is_null() && env::var_os("QUORUMCALL_BIN").is_some() {
+            return;
+        }
+        let nodes = items(&status["nodes"]);
+        assert!(!nodes.is_empty(), "{status}");
+        // A short run can end before a node's first backup.
+        if nodes.iter().any(|node| node["backups"]["newest_ms"].is_null()) {
+            self.run("snapshot now --wait 2m");
+        }
+        self.write("recovery.key", self.query("snapshot key")["key"].as_str().expect("a key"));
+        for node in nodes {
+            let site = node["site"].as_str().unwrap();
+            self.run(&format!("snapshot check {site}/data/backups --passphrase-file recovery.key"));
+        }
+    }
+
     pub fn reports(&self) -> Reports {
         let show = |live: &Value| {
             let mut contact = self.query(&format!("contact show {}", live["id"].as_str().unwrap()));

@@ -103,6 +103,7 @@ fn run() -> PathBuf {
     save(&dir.join("ledger.json"), &*state.ledger.lock().unwrap());
     save(&dir.join("reports.json"), &centre.reports());
     assert!(result.is_ok(), "the run ended early; see {}", dir.display());
+    centre.check_automatic_backups();
     dir
 }
 

@@ -247,6 +247,8 @@ pub(crate) const METHODS: &[Method] = &[
     Method::new("/quorumcall.peer.v1.Peer/FetchScreens", Nodes, Irrelevant),
     Method::new("/quorumcall.peer.v1.Peer/FetchAsset", Nodes, Irrelevant),
     Method::new("/quorumcall.peer.v1.Peer/StoreAsset", Nodes, Irrelevant),
+    Method::new("/quorumcall.peer.v1.Peer/ListBackupFiles", Nodes, Irrelevant),
+    Method::new("/quorumcall.peer.v1.Peer/FetchBackupFile", Nodes, Irrelevant),
     Method::new("/quorumcall.peer.v1.Peer/Members", Nodes, Irrelevant),
     Method::new("/quorumcall.peer.v1.Peer/ReadIndex", Nodes, Irrelevant),
     Method::new("/quorumcall.peer.v1.Peer/HandOver", Nodes, Irrelevant),

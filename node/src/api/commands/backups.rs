@@ -1,49 +1,43 @@
 //! The `Backups` service: streams a full or incremental backup of the cluster.
 
-mod erasure;
 mod gaps;
 
-use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::task::{Poll, ready};
 use std::time::Duration;
 
-use acd::asset::Asset;
 use acd::ids::PrincipalId;
 use acd::rejection::Rejection;
 use futures::stream::{self, BoxStream};
 use i18n::{error_text, rejection_error};
-use openraft_rt::watch::WatchReceiver as _;
-use openraft_rt::{AsyncRuntime, Instant as _};
+use openraft_rt::AsyncRuntime;
 use proto::api::v1::backups_server::Backups;
 use proto::api::v1::{SaveBackupRequest, SaveBackupResponse, SaveIncrementalBackupRequest};
 use proto::backup::STORED_OBJECTS_MAX;
 use proto::record_gaps::RecordGaps;
 use proto::stored::v1 as stored;
 use proto::stored::v1::submission::Command as Group;
-use storage::records::{ErasedCustomers, RecordStore};
-use storage::{Snapshot, SnapshotStore};
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, mpsc};
-use tonic::{Code, Request, Response, Status};
+use tonic::{Request, Response, Status};
 
 use super::administration::NO_REQUEST;
 use crate::api::auth::core_methods::check_stream_access;
 use crate::api::common::intake::{admin_submission, authenticated_caller};
-use crate::api::common::missing_records::{retry_later_error, still_replicating};
-use crate::backup::{BackupChunks, BackupInputs, LAST_BACKUP, Passphrase, StoredObjects, seal};
+use crate::api::common::missing_records::retry_later_error;
+use crate::backup::{
+    BackupChunks, BackupOptions, LAST_BACKUP, Passphrase, StoredObjects, check_events, seal,
+    start_backup,
+};
 use crate::environment::Disk;
 use crate::errors;
-use crate::identity::{ClusterId, SecretStore};
+use crate::identity::SecretStore;
 use crate::node::Node;
-use crate::replica::{ReplicaState, would_lose_events};
+use crate::replica::ReplicaState;
 use crate::rpc::Caller;
 use crate::submit::Answer;
 
 /// Maximum number of concurrent backups.
 const CONCURRENT_BACKUPS_MAX: usize = 2;
-/// Timeout for building a snapshot. A snapshot of 200,000 contacts takes seconds.
-const SNAPSHOT_TIMEOUT: Duration = Duration::from_secs(120);
-const POLL_INTERVAL: Duration = Duration::from_millis(50);
 /// Timeout for the client to read one chunk of about 1 MiB. A whole backup has no time limit.
 const CHUNK_READ_TIMEOUT: Duration = Duration::from_secs(60);
 /// Rejection code for a caller that no longer has the required role.
@@ -53,9 +47,6 @@ const SAVE_PATH: &str = "/quorumcall.api.v1.Backups/Save";
 /// Streams cluster backups from this node's data.
 pub struct BackupsService<RT: AsyncRuntime> {
     node: Node<RT>,
-    snapshots: Arc<SnapshotStore>,
-    records: Arc<RecordStore>,
-    disk: Arc<dyn Disk>,
     secret_store: Arc<dyn SecretStore>,
     permits: Arc<Semaphore>,
 }
@@ -64,68 +55,8 @@ impl<RT: AsyncRuntime> BackupsService<RT> {
     /// Maximum size of a request in bytes: the names of the client's objects, and 4 KiB.
     pub(crate) const REQUEST_BYTES_MAX: usize = STORED_OBJECTS_MAX * size_of::<u128>() + (4 << 10);
 
-    pub fn new(
-        node: Node<RT>,
-        snapshots: Arc<SnapshotStore>,
-        records: Arc<RecordStore>,
-        disk: Arc<dyn Disk>,
-        secret_store: Arc<dyn SecretStore>,
-    ) -> Self {
-        let permits = Arc::new(Semaphore::new(CONCURRENT_BACKUPS_MAX));
-        Self { node, snapshots, records, disk, secret_store, permits }
-    }
-
-    /// Returns a snapshot that includes every write acknowledged before this call.
-    async fn take_snapshot(&self) -> Result<Snapshot, Status> {
-        let needed = {
-            let view = self.node.catch_up().await?;
-            view.applied().map(|id| id.index)
-        };
-        let metrics = self.node.raft().data_metrics();
-        let until = RT::Instant::now() + SNAPSHOT_TIMEOUT;
-        loop {
-            if metrics.borrow_watched().snapshot.map(|id| id.index) >= needed {
-                break;
-            }
-            // A snapshot already in progress may be too old, so keep triggering until one is recent
-            // enough.
-            let triggered = self.node.raft().trigger().snapshot().await;
-            triggered.map_err(|_| errors::unavailable(error_text!("backup-node-shutting-down")))?;
-            if RT::Instant::now() >= until {
-                return Err(errors::unavailable(error_text!("backup-snapshot-timed-out")));
-            }
-            RT::sleep(POLL_INTERVAL).await;
-        }
-        let store = self.snapshots.clone();
-        let latest = RT::spawn_blocking(move || store.latest()).await.map_err(error_status)?;
-        latest
-            .map_err(error_status)?
-            .ok_or_else(|| errors::unavailable(error_text!("backup-no-data-yet")))
-    }
-
-    /// Verifies this node's copies of `assets` and fetches missing ones. Returns the assets to back
-    /// up. An asset that no node has is left out, so that its loss does not prevent all backups.
-    /// The assets in `stored` need no local copy.
-    async fn gather_assets(
-        &self,
-        assets: BTreeSet<Asset>,
-        stored: Option<&StoredObjects>,
-    ) -> Result<Vec<Asset>, Status> {
-        let mut available = Vec::new();
-        for asset in assets {
-            if stored.is_some_and(|stored| stored.contains(stored.asset_name(asset))) {
-                available.push(asset);
-                continue;
-            }
-            match self.node.assets().ensure_local(asset, None).await {
-                Ok(()) => available.push(asset),
-                Err(status) if status.code() == Code::NotFound => {
-                    tracing::error!(asset = %asset.id, "no node has an asset; the backup omits it");
-                }
-                Err(status) => return Err(status),
-            }
-        }
-        Ok(available)
+    pub fn new(node: Node<RT>, secret_store: Arc<dyn SecretStore>) -> Self {
+        Self { node, secret_store, permits: Arc::new(Semaphore::new(CONCURRENT_BACKUPS_MAX)) }
     }
 
     /// Records the backup in the audit log.
@@ -219,7 +150,6 @@ struct BackupInProgress {
     principal: PrincipalId,
     to: mpsc::Sender<NextChunk>,
     disk: Arc<dyn Disk>,
-    taken_ms: u64,
     _permit: OwnedSemaphorePermit,
 }
 
@@ -254,7 +184,7 @@ impl BackupInProgress {
                     // From feature level 5, a backup counts only once its client has verified it.
                     let feature_level = self.state.view().centre().version();
                     if feature_level < acd::level::VERIFIED_BACKUPS {
-                        LAST_BACKUP.store::<RT>(self.disk, self.taken_ms).await;
+                        LAST_BACKUP.store::<RT>(self.disk, self.chunks.taken_ms()).await;
                     }
                     return;
                 }
@@ -342,73 +272,21 @@ impl<RT: AsyncRuntime> BackupsService<RT> {
             None => None,
             Some(passphrase) => Some(self.authority(passphrase).await?),
         };
-        // Check this before auditing the backup. Waiting would not help, because an operator has to
-        // fix the disk.
-        if would_lose_events::<RT>(self.node.state(), self.node.events()).await {
-            return Err(retry_later_error(error_text!("backup-events-unwritable")));
-        }
-        let missing = RecordGaps::from_iter(self.records.unavailable());
+        // A rejected backup gets no audit entry.
+        check_events(&self.node).await.map_err(retry_later_error)?;
+        let missing = RecordGaps::from_iter(self.node.records().unavailable());
         let accepted = without_records.iter().map(|range| range.from..=range.to).collect();
         let peer_gaps = self.node.peer_probes().missing_record_ranges();
         gaps::check(&missing, peer_gaps.values().map(Vec::as_slice), &accepted)?;
         let reason = gaps::audit_reason(&missing, reason);
         self.audit(&caller, request, reason, sealed_ca.is_some()).await?;
-        // The snapshot covers everything so far, including the audit entry.
-        let mut assets = self.node.state().view().centre().assets();
-        let erasure_index = ErasedCustomers::by(self.node.state().view().centre()).latest_index();
-        let snapshot = self.take_snapshot().await?;
-        // The snapshot was taken between these two views of the state.
-        assets.extend(self.node.state().view().centre().assets());
-        let is_erased = erasure::wait_for::<RT>(erasure_index, self.node.state(), &self.records);
-        let awaits_erasure = !is_erased.await;
-        let mut files = self.node.assets().contact_files(self.node.state()).await?;
-        files.retain(|file| !assets.contains(file));
-        let mut assets = self.gather_assets(assets, stored.as_ref()).await?;
-        // Contacts' files are too many to verify before the response, so only absent ones are gathered.
-        let absent = BTreeSet::from_iter(self.node.assets().store().missing(&files));
-        assets.extend(files.difference(&absent));
-        let absent_count = absent.len();
-        let gathered = self.gather_assets(absent, stored.as_ref()).await?;
-        let lost_files = (absent_count - gathered.len()) as u64;
-        assets.extend(gathered);
-        let to = snapshot.meta.last_log_id.map_or(0, |id| id.index);
-        let mut segments = self.records.segment_files(to);
-        // A corrupt file counts as a gap.
-        segments.retain(|(it, _)| !missing.ranges.iter().any(|gap| gap.contains(&it.from)));
-        let reach = segments.last().map(|(segment, _)| segment.to);
-        if reach != Some(to) || self.records.unavailable() != missing.ranges {
-            return Err(errors::unavailable(still_replicating()));
-        }
-        let name = {
-            let view = self.node.state().view();
-            view.centre().cluster().map(|name| name.as_str().to_owned()).unwrap_or_default()
-        };
-        let taken_ms = self.node.wall_ms();
-        let incomplete_until = self.records.incomplete_until().filter(|_| !missing.is_empty());
-        let parts = BackupInputs {
-            cluster: ClusterId(self.node.directory().own_identity().cluster),
-            name,
-            node: self.node.number(),
-            taken_ms,
-            snapshot,
-            disk: self.disk.clone(),
-            records: self.records.clone(),
-            segments,
-            incomplete_until_ms: incomplete_until.map(|time| time.0.min(taken_ms)),
-            awaits_erasure,
-            assets,
-            lost_files,
-            asset_store: self.node.assets().store().clone(),
-            sealed_ca,
-            stored,
-        };
-        let chunks = RT::spawn_blocking(move || BackupChunks::start(parts)).await;
-        let chunks = chunks.map_err(error_status)?.map_err(error_status)?;
+        // The backup includes the audit entry.
+        let options = BackupOptions { missing, sealed_ca, stored };
+        let chunks = start_backup(&self.node, options).await?;
         let (to, from) = mpsc::channel(1);
         let state = self.node.state().clone();
-        let (principal, disk) = (caller.principal, self.disk.clone());
-        let sending =
-            BackupInProgress { chunks, state, principal, to, disk, taken_ms, _permit: place };
+        let (principal, disk) = (caller.principal, self.node.disk().clone());
+        let sending = BackupInProgress { chunks, state, principal, to, disk, _permit: place };
         // The task ends when the client disconnects or times out.
         drop(RT::spawn(sending.send::<RT>()));
         Ok(Response::new(backup_response_stream(from)))

@@ -2,7 +2,6 @@
 
 use acd::Centre;
 use acd::asset::Asset;
-use acd::features::do_not_call::DoNotCallState;
 use acd::roles::Role::{Admin, Operator};
 use i18n::error_text;
 use openraft_rt::AsyncRuntime;
@@ -16,21 +15,17 @@ use super::StateGauge;
 use crate::api::auth::permissions::AccessRule::AnyOf;
 use crate::api::auth::permissions::Method;
 use crate::api::auth::permissions::ScopePolicy::{Commands, Denied};
+use crate::api::common::ca_key::load_ca;
 use crate::api::common::intake::{MESSAGE_BYTES_MAX, authenticated_caller};
 use crate::api::context::ServiceContext;
 use crate::api::reads::service::Viewer;
+use crate::backup::list;
 use crate::errors;
-use crate::raft::stored::member_to_stored;
 use crate::rpc::Routes;
 use crate::streams::SessionSection;
 
-/// The size of the bulk do-not-call lists in the safeguards: two million numbers. A restore names
-/// the larger lists, which are registries that can be imported again.
-const IMPORT_BYTES_MAX: u64 = 16_000_000;
 /// Maximum number of held items in a response.
 const ITEMS_MAX: usize = 100_000;
-/// Maximum number of erasure times in a response, which take 540 KB.
-const ERASURE_TIMES_PER_PAGE: usize = 20_000;
 
 pub(super) const METHODS: &[Method] = &[
     Method::new("/quorumcall.api.v1.Restores/ExportSafeguards", AnyOf(&[Admin]), Denied)
@@ -60,7 +55,7 @@ impl<RT: AsyncRuntime> Restores for RestoresService<RT> {
         &self,
         message: Request<api::ExportSafeguardsRequest>,
     ) -> Result<Response<api::ExportSafeguardsResponse>, Status> {
-        let api::ExportSafeguardsRequest { linearizable, asset, erasure_times_from } =
+        let api::ExportSafeguardsRequest { linearizable, asset, erasure_times_from, with_file_key } =
             message.into_inner();
         let is_first = asset.is_none() && erasure_times_from.is_none();
         let first_time = match erasure_times_from.as_deref().map(<[u8; 16]>::try_from) {
@@ -73,34 +68,34 @@ impl<RT: AsyncRuntime> Restores for RestoresService<RT> {
         let ServiceContext { node, reads, .. } = &self.0;
         let read = reads.read_state(Viewer::Unscoped, linearizable, |centre, _| {
             let mut safeguards = if is_first { centre.safeguards() } else { Safeguards::default() };
+            let mut next_time = None;
             if asset.is_none() {
-                let times = centre.erasure_times_from(first_time);
-                safeguards.erasure_times.extend(times.take(ERASURE_TIMES_PER_PAGE + 1));
+                (safeguards.erasure_times, next_time) = list::erasure_times(centre, first_time);
             }
-            Ok((safeguards, centre.do_not_call().map(exported_assets).unwrap_or_default()))
+            Ok((safeguards, next_time, list::listed_assets(centre)))
         });
-        let (freshness, (mut safeguards, mut assets)) = read.await?;
-        let has_more = safeguards.erasure_times.len() > ERASURE_TIMES_PER_PAGE;
-        let next_erasure_time = safeguards.erasure_times.pop_if(|_| has_more).map(|it| it.customer);
+        let (freshness, (mut safeguards, next_time, mut assets)) = read.await?;
         if let Some(asset) = asset {
             let asset = Asset::try_from(asset).ok().filter(|asset| assets.contains(asset));
             let stale =
                 || errors::aborted(errors::rejection(&acd::rejection::Rejection::DoNotCallStale));
-            match node.assets().read(asset.ok_or_else(stale)?).await {
-                Ok(content) => safeguards.assets.push(content),
-                // A lost asset must not prevent all backups. The restore reports it.
-                Err(status) if status.code() == tonic::Code::NotFound => {}
-                Err(status) => return Err(status),
-            }
+            list::add_asset(node, asset.ok_or_else(stale)?, &mut safeguards).await?;
         } else if is_first {
-            let directory = node.directory();
-            safeguards.cluster = directory.own_identity().cluster.to_be_bytes().to_vec().into();
-            safeguards.members =
-                directory.all().iter().map(|(id, it)| member_to_stored(*id, it)).collect();
+            list::add_members(node, &mut safeguards);
         }
         assets.retain(|_| is_first);
+        let mut file_key = None;
+        if with_file_key && node.state().view().centre().version() >= acd::level::AUTOMATIC_BACKUPS
+        {
+            let recovery_key = load_ca::<RT>(&self.0.secret_store).await?.recovery_key();
+            let passphrase = recovery_key.to_string();
+            let iterations = backup::passphrase::iterations(&passphrase);
+            let derived = proto::encrypted::new_file_key(passphrase.as_bytes(), iterations);
+            file_key = Some(derived.map_err(errors::internal)?);
+        }
         Ok(Response::new(api::ExportSafeguardsResponse {
-            next_erasure_time,
+            file_key,
+            next_erasure_time: next_time.map(|hash| hash.to_be_bytes().to_vec().into()),
             freshness: Some(freshness),
             safeguards: Some(safeguards),
             assets: assets.into_iter().map(Into::into).collect(),
@@ -140,20 +135,6 @@ impl<RT: AsyncRuntime> Restores for RestoresService<RT> {
         let command = command.map(Group::Restore);
         self.0.administration.administer_checked(caller, request, reason, command, None).await
     }
-}
-
-/// Returns all archives of single entries, and the smallest bulk lists that fit the limit.
-fn exported_assets(list: &DoNotCallState) -> Vec<Asset> {
-    let size = |parts: &[Asset]| parts.iter().map(|part| part.bytes).sum::<u64>();
-    let mut imports: Vec<_> = list.imports.iter().map(|import| &import.parts[..]).collect();
-    imports.sort_by_key(|parts| size(parts));
-    let mut total = 0;
-    imports.retain(|parts| {
-        total += size(parts);
-        total <= IMPORT_BYTES_MAX
-    });
-    imports.push(&list.archives);
-    imports.concat()
 }
 
 fn held_items(centre: &Centre) -> Vec<api::HeldItem> {

@@ -6,7 +6,7 @@ use std::time::Duration;
 use openraft_rt::AsyncRuntime;
 use storage::records::RecordStore;
 
-use super::POLL_INTERVAL;
+use super::producer::POLL_INTERVAL;
 use crate::replica::ReplicaState;
 
 /// How long a backup waits for an erasure. An erasure that scans all records or awaits a backfill

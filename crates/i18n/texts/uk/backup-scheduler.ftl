@@ -1,0 +1,6 @@
+scheduler-backup-missing = резервної копії вже немає у сховищі
+scheduler-directory-failed = не вдалося створити каталог { $directory }: { $error }
+scheduler-list-stalled = сховище не відповідає
+scheduler-no-space = недостатньо вільного місця в { $directory }
+scheduler-no-space-cause = резервні копії залишають вільними { $percent } % диска
+scheduler-no-space-remedy = звільніть місце на диску або перенесіть резервні копії на більший диск

@@ -1,0 +1,91 @@
+//! Automatic backups, to this node's own directory and to the off-site destination.
+//!
+//! Each [location](Location) has three loops, so that a slow backup delays neither the list nor a
+//! report, and a stalled destination does not affect the node's own backups:
+//!
+//! ```text
+//! jobs      schedule ─▶ save (or mirror), rotation, check ─┐
+//! lists     erasures, objections, revocations              ├─▶ the location's report
+//! reports   the replicated state ◀─────────────────────────┘
+//! ```
+//!
+//! The loops only read the state and wait. All file and S3 access runs on a `worker` thread.
+
+mod check;
+mod failure;
+mod jobs;
+mod lists;
+mod location;
+mod mirror;
+mod recordings;
+mod reports;
+mod rotation;
+mod save;
+mod schedule;
+mod scheduler;
+mod space;
+mod worker;
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use acd::features::backups::OffSiteBackups;
+use acd::level::AUTOMATIC_BACKUPS;
+
+use self::location::Location;
+pub(super) use self::scheduler::Scheduler;
+
+const POLL_INTERVAL: Duration = Duration::from_secs(1);
+
+/// Takes backups until the future is dropped, which also cancels the running jobs.
+pub(super) async fn run(scheduler: Scheduler) {
+    let scheduler = Arc::new(scheduler);
+    check::remove_leftovers(&scheduler).await;
+    wait_for(|| is_enabled(&scheduler).then_some(())).await;
+    tokio::join!(maintain(Location::local(&scheduler)), upload_when_assigned(&scheduler));
+}
+
+/// Returns whether the upgrade is finalised, and this node has caught up with the cluster.
+fn is_enabled(scheduler: &Scheduler) -> bool {
+    let is_member = scheduler.read(|centre| {
+        // In a replay, clients set the time.
+        centre.version() >= AUTOMATIC_BACKUPS
+            && !centre.is_replay()
+            && centre.node(scheduler.id()).is_some()
+    });
+    is_member && scheduler.is_current()
+}
+
+async fn maintain(location: Arc<Location>) {
+    let recordings = recordings::run(&location);
+    tokio::join!(jobs::run(&location), lists::run(&location), reports::run(&location), recordings);
+}
+
+/// Maintains the off-site backups while this node is the uploader. Starts afresh when the
+/// destination's settings or secret change.
+async fn upload_when_assigned(scheduler: &Arc<Scheduler>) {
+    let assignment = || {
+        scheduler.read(|centre| {
+            let is_uploader = centre.backup_uploader() == Some(scheduler.id());
+            centre.off_site_backups().filter(|_| is_uploader).cloned()
+        })
+    };
+    loop {
+        let off_site = wait_for(assignment).await;
+        let revision = off_site.revision;
+        let is_same = |current: OffSiteBackups| current.revision == revision;
+        tokio::select! {
+            () = maintain(Location::off_site(scheduler, off_site)) => {}
+            () = wait_for(|| (!assignment().is_some_and(is_same)).then_some(())) => {}
+        }
+    }
+}
+
+async fn wait_for<T>(poll: impl Fn() -> Option<T>) -> T {
+    loop {
+        if let Some(value) = poll() {
+            return value;
+        }
+        tokio::time::sleep(POLL_INTERVAL).await;
+    }
+}
