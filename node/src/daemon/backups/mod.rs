@@ -26,6 +26,7 @@ mod scheduler;
 mod space;
 mod worker;
 
+use std::pin::pin;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -74,10 +75,9 @@ async fn upload_when_assigned(scheduler: &Arc<Scheduler>) {
         let off_site = wait_for(assignment).await;
         let revision = off_site.revision;
         let is_same = |current: OffSiteBackups| current.revision == revision;
-        tokio::select! {
-            () = maintain(Location::off_site(scheduler, off_site)) => {}
-            () = wait_for(|| (!assignment().is_some_and(is_same)).then_some(())) => {}
-        }
+        let uploads = pin!(maintain(Location::off_site(scheduler, off_site)));
+        let changed = pin!(wait_for(|| (!assignment().is_some_and(is_same)).then_some(())));
+        futures::future::select(uploads, changed).await;
     }
 }
 
