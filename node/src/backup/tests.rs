@@ -248,7 +248,7 @@ fn place(facts: &BackupFacts) -> Result<NewNode, BackupError> {
 }
 
 fn run(request: &RestoreRequest) -> Result<Restored, BackupError> {
-    restore(request, &mut (), place)
+    restore(request, &mut (), &mut seeded_rng(), place)
 }
 
 #[test]

@@ -27,6 +27,7 @@ use acd::text::Label;
 use acd::time::LogTime;
 use backup::{Archive, BackupReader, Progress, StoredBackup};
 use i18n::tr;
+use rand::Rng;
 
 use self::contents::BackupContents;
 pub use self::facts::{BackupFacts, SiteFacts};
@@ -83,7 +84,8 @@ pub trait RestorePrompts: Progress {
 
 impl RestorePrompts for () {}
 
-/// Restores a backup as the node that `place` describes.
+/// Restores a backup as the node that `place` describes. `rng` generates ids and serial numbers;
+/// keys come from system entropy.
 ///
 /// # Errors
 ///
@@ -91,6 +93,7 @@ impl RestorePrompts for () {}
 pub fn restore<E: From<BackupError>>(
     request: &RestoreRequest,
     prompts: &mut dyn RestorePrompts,
+    rng: &mut (impl Rng + ?Sized),
     place: impl FnOnce(&BackupFacts) -> Result<NewNode, E>,
 ) -> Result<Restored, E> {
     let source = Source::open(&request.source, prompts)?;
@@ -102,7 +105,7 @@ pub fn restore<E: From<BackupError>>(
     }
     let lists = lists::obtain(&source, request, &backup.contents, &mut backup.keys, prompts)?;
     let node = place(&BackupFacts::of(&backup.contents, backup.keys.ca()))?;
-    Ok(new_node::create(backup, lists, node, request, prompts)?)
+    Ok(new_node::create(backup, lists, node, request, prompts, rng)?)
 }
 
 /// Restores the records and assets of the backup in `request`, and applies its lists. Writes

@@ -12,7 +12,7 @@ use acd::time::LogTime;
 use backup::Progress;
 use i18n::tr;
 use proto::record_gaps::RecordGaps;
-use rand::RngExt;
+use rand::{Rng, RngExt};
 use storage::{DiskIdentity, SnapshotStore};
 
 use super::contents::BackupContents;
@@ -76,6 +76,7 @@ pub(super) fn create(
     NewNode { config, preferred_admin }: NewNode,
     request: &RestoreRequest,
     progress: &mut dyn Progress,
+    rng: &mut (impl Rng + ?Sized),
 ) -> Result<Restored, BackupError> {
     let (dir, now) = (&request.data_dir, LogTime(request.now_ms));
     let is_new_ca = request.new_ca || backup.keys.ca().is_none();
@@ -107,7 +108,6 @@ pub(super) fn create(
     let OpenBackup { contents, keys, target, .. } = backup;
     let BackupContents { name, head, at: last_applied, mut centre, .. } = contents;
 
-    let rng = &mut rand::rng();
     let long_lived = Validity::long_lived(request.now_ms);
     let created;
     let ca = match keys.ca().filter(|_| !is_new_ca) {

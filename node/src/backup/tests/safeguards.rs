@@ -126,7 +126,7 @@ fn requested_identity_goes_to_a_remaining_admin() {
         let request = RestoreRequest { lists, ca, ..world.request(&world.save(None), None) };
         let preferred_admin = PrincipalId::new("edge").ok();
         let place = |facts: &BackupFacts| place(facts).map(|it| NewNode { preferred_admin, ..it });
-        assert!(!restore(&request, &mut (), place).unwrap().is_new_ca);
+        assert!(!restore(&request, &mut (), &mut seeded_rng(), place).unwrap().is_new_ca);
         let identity = Identity::load(&world.path("restored/operator.identity")).unwrap();
         assert_eq!((identity.principal().as_str(), identity.cluster()), (expected, CLUSTER));
     }

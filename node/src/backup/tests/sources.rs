@@ -126,7 +126,7 @@ fn failed_write_leaves_only_the_earlier_contents() {
     let island = world.path("restored/island/log");
     fs::create_dir_all(&island).unwrap();
     let request = world.request(&world.save(None), None);
-    let error = restore(&request, &mut FillingDisk(1), place).unwrap_err();
+    let error = restore(&request, &mut FillingDisk(1), &mut seeded_rng(), place).unwrap_err();
     assert!(error.to_string().contains("the disk is full"), "{error}");
     assert!(island.exists() && fs::read_dir(&request.data_dir).unwrap().count() == 1);
     run(&request).unwrap();

@@ -37,7 +37,8 @@ fn try_restore(arguments: &RestoreArguments) -> Result<(), Failure> {
     if arguments.check_only {
         return Ok(check(&request, &mut prompts)?);
     }
-    let restored = restore_backup(&request, &mut prompts, |facts| place(arguments, facts))?;
+    let restored =
+        restore_backup(&request, &mut prompts, &mut rand::rng(), |facts| place(arguments, facts))?;
     print_restored(&restored, data);
     let site_dir = served_site_dir(data);
     detail(&tr!("recover-start-hint", data = data.display()));

@@ -146,7 +146,7 @@ fn stage_node(
     let old_dir = Some(dir.join(SITE_NODE));
     let request = RestoreRequest { old_dir, admin: args.admin.clone(), ..request };
     let mut planned = None;
-    let restored = node::backup::restore(&request, &mut prompts, |facts| {
+    let restored = node::backup::restore(&request, &mut prompts, &mut rand::rng(), |facts| {
         let (site, plan) = plan_site(facts, args, old).map_err(RestoreFailure)?;
         let settings = planned.insert(plan).settings.clone().with_args(args);
         let (node, address) = (facts.node, settings.node_address().clone());
