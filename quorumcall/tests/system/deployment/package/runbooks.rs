@@ -17,8 +17,14 @@ pub(super) fn back_up_and_diagnose(machine: &Machine) {
          {}",
         set_up.expect("the guide contains the commands")
     ));
-    machine.run("grep -q '^#safeguards' /var/lib/quorumcall-erased/*.txt");
-    machine.run("grep -aq ^QC-ENCR /var/lib/quorumcall-backup/*.qc");
+    // Both files are encrypted, and the timer's passphrase is enough to restore them.
+    machine.run(
+        "test -z \"$(grep '^#safeguards' /var/lib/quorumcall-erased/*.txt)\"
+         grep -aq ^QC-ENCR /var/lib/quorumcall-backup/*.qc
+         quorumcall node restore /var/lib/quorumcall-backup/*.qc --data $(mktemp -d) \
+             --passphrase-file /etc/quorumcall-backup/passphrase \
+             --erased /var/lib/quorumcall-erased/*.txt",
+    );
     let log = machine.run("journalctl --sync && journalctl -u quorumcall-backup");
     assert!(log.contains("/var/lib/quorumcall-backup/"), "{log}");
     back_up_to_s3(machine);
