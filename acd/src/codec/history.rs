@@ -37,7 +37,7 @@ stored_words! {
         Connected, Held, Retrieved, HungUp, Ended, PassedOut, Scheduled, Stranded,
         Resumed, Orphaned, Adopted, WrapUp, Due, CalledDespiteIsland, PriorityRaised,
         PriorityLowered, AttributesChanged, Annotated, TurnedAway, RefusedToCarrier, InIvr,
-        IslandConversation
+        IslandConversation, AgentInitiated
     }
 }
 

@@ -203,7 +203,7 @@ pub(super) fn read_session(stored: v1::Session, sites: &Table<Site>) -> Result<S
 }
 
 stored_messages! {
-    SessionPhone { phone, alone }
+    SessionPhone { phone, alone, lacks_desktop }
     Stretch {
         state, site, interrupted, set_by, asked_by;
         began as began_ms => decode_unbounded_time,

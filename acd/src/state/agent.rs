@@ -88,6 +88,9 @@ pub struct SessionPhone {
     pub phone: Option<Phone>,
     /// Whether the agent is phone-only and accepts offers by answering the phone.
     pub alone: bool,
+    /// Whether a connector holds the session, so that the agent can take only calls. `alone` does not
+    /// imply this, because a workspace can select that mode too.
+    pub lacks_desktop: bool,
 }
 
 /// The period that an agent has spent in the current state.
@@ -402,7 +405,16 @@ impl Agent {
     /// phone is free.
     pub(crate) fn has_capacity(&self, medium: Medium) -> bool {
         let lacks_phone = medium == Medium::Voice && !self.is_phone_available();
-        !lacks_phone && !self.is_reserved && self.capacity().allows(medium, &self.load)
+        !lacks_phone
+            && !self.is_reserved
+            && self.takes_medium(medium)
+            && self.capacity().allows(medium, &self.load)
+    }
+
+    /// Returns whether the agent's capacity and session allow contacts of `medium` at all.
+    pub(crate) fn takes_medium(&self, medium: Medium) -> bool {
+        let lacks_desktop = || self.session_phone.as_deref().is_some_and(|at| at.lacks_desktop);
+        self.capacity().max[medium.index()] > 0 && (medium == Medium::Voice || !lacks_desktop())
     }
 
     /// Returns the media that the agent takes now or as soon as capacity frees up, ignoring site
@@ -423,7 +435,7 @@ impl Agent {
 
     /// Returns the media that the agent takes when ready.
     pub(crate) fn media_when_ready(&self) -> Media {
-        let taken = |medium: &Medium| self.capacity().max[medium.index()] > 0;
+        let taken = |medium: &Medium| self.takes_medium(*medium);
         Medium::ALL.into_iter().filter(taken).fold(Media::NONE, Media::with)
     }
 
@@ -560,8 +572,9 @@ impl Entity for Agent {
         if let Some(phone) = phone {
             digest_phone(out.u8(254), phone);
         }
-        if let Some(SessionPhone { phone, alone }) = session_phone.as_deref() {
-            out.u8(255).u8(u8::from(*alone)).option(phone.as_ref(), digest_phone);
+        if let Some(SessionPhone { phone, alone, lacks_desktop }) = session_phone.as_deref() {
+            let flags = u8::from(*alone) | (u8::from(*lacks_desktop) << 1);
+            out.u8(255).u8(flags).option(phone.as_ref(), digest_phone);
         }
         if let Some(outgoing) = outgoing {
             outgoing.digest(out.u8(253));

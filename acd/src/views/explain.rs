@@ -233,9 +233,7 @@ impl Centre {
 
 /// Returns the rule that stops an agent from taking another contact of `medium`, if any.
 fn capacity_rule(agent: &Agent, medium: Medium) -> Option<Rule> {
-    let capacity = agent.capacity();
-    if capacity.max[medium.index()] == 0 || medium == Medium::Voice && agent.is_softphone_missing()
-    {
+    if !agent.takes_medium(medium) || medium == Medium::Voice && agent.is_softphone_missing() {
         Some(Rule::MediumNotTaken)
     } else if agent.closed_media.contains(medium) {
         Some(Rule::MediumClosed)

@@ -67,8 +67,8 @@ impl Visit {
         }
     }
 
-    /// Returns the visits of a closed contact. Consultations, outbound calls, discarded contacts
-    /// and contacts that a closed queue rejected have none.
+    /// Returns the visits of a closed contact. Consultations, discarded contacts and contacts that a
+    /// closed queue rejected have none. An agent's own call or conversation has none until a transfer.
     pub fn of_record(record: &ContactRecord) -> Vec<Self> {
         let is_closed = matches!(record.outcome, Outcome::TurnedAwayClosed | Outcome::Flushed);
         if record.consult_of.is_some() || is_closed || record.outcome == Outcome::Discarded {
@@ -97,6 +97,9 @@ impl Visit {
             match &entry.what {
                 HistoryEvent::Offered { site, .. } => offer = Some((at, site)),
                 HistoryEvent::Plain(SimpleEvent::Due) => visit.arrived = at,
+                HistoryEvent::Plain(SimpleEvent::AgentInitiated) => {
+                    visit.demand.channel = Channel::Outgoing;
+                }
                 HistoryEvent::Plain(SimpleEvent::Connected) => {
                     let (offered, site) = offer.unwrap_or((at, site));
                     let (ring, site) = (at.since(offered), site.clone());

@@ -247,15 +247,19 @@ fn new_enum_values_require_later_feature_level() {
     ];
     // This needs `level::CALL_PRIVACY`.
     let gated_from_level_7 = ["7 ACCESS_KIND_LOOKUP_SECRET"];
+    // No command has this.
+    let history_from_level_7 = ["23 PLAIN_AGENT_INITIATED"];
     let mut added = added_enum_values("5d74c742");
     added.retain(|value| !gated_from_level_6.contains(&value.as_str()));
+    added.retain(|value| !history_from_level_7.contains(&value.as_str()));
     assert_eq!(added, gated);
-    let since_level_5 = [&gated_from_level_7[..], &gated_from_level_6].concat();
+    let since_level_5 =
+        [&gated_from_level_7[..], &gated_from_level_6, &history_from_level_7].concat();
     assert_eq!(added_enum_values("1fe1c4e5"), since_level_5);
     let mut since_level_6 = added_enum_values("57352271");
     // The leader records this kind only from `level::RELIABLE_INTAKE`.
     since_level_6.retain(|value| value != "11 SERVICE_KIND_INBOX_ROUTING");
-    assert_eq!(since_level_6, gated_from_level_7);
+    assert_eq!(since_level_6, [gated_from_level_7, history_from_level_7].concat());
 }
 
 #[test]

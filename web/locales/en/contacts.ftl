@@ -109,6 +109,7 @@ contacts-event-adopted = Conversation restored
 contacts-event-turned-away = Never queued: the cluster was unreachable
 contacts-event-refused-to-carrier = Rejected without a quorum; the carrier may have tried another site
 contacts-event-in-ivr = The caller was in the IVR or a greeting
+contacts-event-agent-initiated = Initiated by an agent
 contacts-event-island-conversation = Served in island mode; the cluster has another record of this call
 contacts-event-called-despite-island = Called back during island mode
 contacts-event-redial-of = Redial of an interrupted call

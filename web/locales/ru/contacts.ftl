@@ -109,6 +109,7 @@ contacts-event-adopted = Разговор восстановлен
 contacts-event-turned-away = Не попал в очередь: кластер был недоступен
 contacts-event-refused-to-carrier = Отклонён без кворума; оператор связи мог направить вызов на другую площадку
 contacts-event-in-ivr = Абонент был в IVR или слушал приветствие
+contacts-event-agent-initiated = Инициировано оператором
 contacts-event-island-conversation = Обслужен в автономном режиме; в кластере есть ещё одна запись этого вызова
 contacts-event-called-despite-island = Обратный звонок во время автономного режима
 contacts-event-redial-of = Повтор прерванного звонка

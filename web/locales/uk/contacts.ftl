@@ -109,6 +109,7 @@ contacts-event-adopted = Розмову відновлено
 contacts-event-turned-away = Не потрапив у чергу: кластер був недоступний
 contacts-event-refused-to-carrier = Відхилено без кворуму; оператор зв’язку міг спрямувати виклик на інший майданчик
 contacts-event-in-ivr = Абонент був в IVR або слухав привітання
+contacts-event-agent-initiated = Ініційовано оператором
 contacts-event-island-conversation = Обслужено в автономному режимі; кластер має ще один запис цього виклику
 contacts-event-called-despite-island = Зворотний дзвінок під час автономного режиму
 contacts-event-redial-of = Повтор перерваного дзвінка

@@ -45,6 +45,7 @@ impl Centre {
 
     pub(crate) fn use_phone(
         &mut self,
+        sender: &PrincipalId,
         slot: Slot<Agent>,
         phone: Option<Phone>,
         phone_only: bool,
@@ -66,12 +67,17 @@ impl Centre {
         if phone_only != agent.has_phone_alone() && agent.work.iter().any(is_ringing) {
             return Err(Rejection::AgentBusy { agent: agent.id().as_str().into() });
         }
-        let was_missing = agent.is_softphone_missing();
+        let equipment = |agent: &Agent| (agent.is_softphone_missing(), agent.media_when_ready());
+        let before = equipment(agent);
+        let lacks_desktop = phone_only
+            && self.supports_level(level::VOICE_ONLY_SESSIONS)
+            && self.site_of_connector(sender).is_some();
         let softphone = phone.clone().filter(Phone::is_softphone);
         let is_special = phone_only || phone.is_some();
-        let session_phone = is_special.then(|| Box::new(SessionPhone { phone, alone: phone_only }));
+        let session_phone =
+            is_special.then(|| Box::new(SessionPhone { phone, alone: phone_only, lacks_desktop }));
         self.change_phone(slot, |agent| agent.session_phone = session_phone);
-        if was_missing != self.agents.get(slot).is_softphone_missing() {
+        if before != equipment(self.agents.get(slot)) {
             self.touch(slot);
         }
         if let Some(softphone) = softphone {

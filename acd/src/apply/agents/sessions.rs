@@ -69,7 +69,7 @@ impl Centre {
             }
             AgentCommand::UsePhone { agent, epoch, phone, alone } => {
                 let slot = self.own_session(principal, &agent, epoch)?;
-                self.use_phone(slot, phone, alone)
+                self.use_phone(principal, slot, phone, alone)
             }
             AgentCommand::PhoneInUse { agent, in_use } => {
                 let slot = self.find_agent(&agent)?;
@@ -131,7 +131,11 @@ impl Centre {
         let site_id = self.sites.get(site).id().clone();
         let instead_of = self.agents.get(slot).session.map(|s| s.epoch);
         self.change_phone(slot, |agent| agent.session = Some(Session { epoch, node, site }));
+        let is_by_connector = self.site_of_connector(principal).is_some();
         let agent = self.agents.get_mut(slot);
+        if let Some(selected) = &mut agent.session_phone {
+            selected.lacks_desktop &= is_by_connector;
+        }
         let (was_out, becomes_ready) = match &agent.presence {
             Presence::Offline => {
                 agent.closed_media = Media::NONE;

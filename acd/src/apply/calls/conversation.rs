@@ -354,7 +354,7 @@ impl Centre {
         Ok(Reply::Done)
     }
 
-    /// Connects customer and agent, and counts the contact as answered.
+    /// Connects customer and agent, and counts the contact as answered unless the agent initiated it.
     fn connect(&mut self, slot: Slot<Contact>, engagement: Engagement) {
         let contact = self.contacts.get(slot);
         let queue = contact.queue;
@@ -375,7 +375,9 @@ impl Centre {
         contact.hold_here = Millis::ZERO;
         contact.talk_here = Millis::ZERO;
         contact.preferred = None;
-        if self.is_customer(slot) {
+        if contact.way.awaits_initiator() {
+            self.queues.get_mut(queue).length -= 1;
+        } else if self.is_customer(slot) {
             let settings = &self.settings;
             let answer = |c: &mut QueueCounters| c.count_answered(waited, target);
             let queue = self.queues.get_mut(queue);

@@ -290,15 +290,14 @@ impl Centre {
         let at_work = if is_at_work { now.since(agent.activity_since) } else { Millis::ZERO };
         agent.activity_since = now;
         if (handling, available, at_work) != (Millis::ZERO, Millis::ZERO, Millis::ZERO) {
-            agent.metrics.count(now, &self.settings, |c| {
-                c.add_agent_time(handling, available);
-                c.add_other_work(at_work);
-            });
+            let spans = [handling, available, at_work];
+            agent.metrics.count_spans(now, &self.settings, self.feature_level, spans);
         }
         let time = AgentTime { handling, available };
         if is_tallied && time != AgentTime::default() {
             let Agent { config, stats_row, .. } = &mut *agent;
-            Arc::make_mut(&mut self.stats).add_time(&config.id, now, time, stats_row);
+            let stats = Arc::make_mut(&mut self.stats);
+            stats.add_span(&config.id, now, time, self.feature_level, stats_row);
         }
         agent
     }

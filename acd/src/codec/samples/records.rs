@@ -136,6 +136,7 @@ fn history_events() -> Vec<HistoryEntry> {
             SimpleEvent::RefusedToCarrier,
             SimpleEvent::InIvr,
             SimpleEvent::IslandConversation,
+            SimpleEvent::AgentInitiated,
         ]
         .map(H::Plain),
     );

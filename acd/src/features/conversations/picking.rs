@@ -14,7 +14,9 @@ use crate::codec::stored::malformed;
 use crate::config::Requirement;
 use crate::contact::{Contact, Stage};
 use crate::event::OfferEnd;
+use crate::event_history::{HistoryEvent, SimpleEvent};
 use crate::ids::{AgentId, ContactId, InboxId, PrincipalId, QueueId, ThreadKey};
+use crate::level;
 use crate::queue::Queue;
 use crate::rejection::Rejection;
 use crate::reply::Reply;
@@ -112,6 +114,15 @@ impl Centre {
         self.accept_conversation(slots)
     }
 
+    /// Connects a new contact to the agent who opened it. No customer has waited for that answer.
+    fn connect_initiator(&mut self, slots: ConversationSlots, agent: Slot<Agent>) -> Outcome {
+        if self.supports_level(level::AGENT_INITIATED) {
+            let event = HistoryEvent::Plain(SimpleEvent::AgentInitiated);
+            self.append_history(slots.contact, None, event);
+        }
+        self.connect_conversation(slots, agent)
+    }
+
     fn accept_conversation(&mut self, slots: ConversationSlots) -> Outcome {
         if let Some(with) = self.contacts.get(slots.contact).stage.engagement() {
             self.accept(slots.contact, with)?;
@@ -164,7 +175,7 @@ impl Centre {
         if earlier.parking.is_none() {
             conversation.mark_outbound();
         }
-        self.connect_conversation(slots, agent)
+        self.connect_initiator(slots, agent)
     }
 
     pub(super) fn start_mail(
@@ -200,6 +211,6 @@ impl Centre {
         let contact = self.create_contact(self.prepare_conversation(&ingress, &inbox, &route)?).0;
         let slots = self.start_conversation(contact, inbox, thread);
         self.features.conversations.live.get_mut(slots.conversation).mark_outbound();
-        self.connect_conversation(slots, agent)
+        self.connect_initiator(slots, agent)
     }
 }

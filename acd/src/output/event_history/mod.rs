@@ -139,6 +139,8 @@ pub enum SimpleEvent {
     InIvr = 20,
     /// The record is an island's conversation with a customer whose contact the cluster also handled.
     IslandConversation = 21,
+    /// An agent started, reopened or resumed the conversation, so the next answer ends no wait.
+    AgentInitiated = 22,
 }
 
 impl HistoryEvent {
@@ -264,6 +266,14 @@ impl ContactHistory {
     pub fn sites(&self) -> impl Iterator<Item = &SiteId> {
         let passed = self.chunks.iter().flat_map(|chunks| &chunks.sites);
         passed.chain(self.history_slice().sites())
+    }
+
+    /// Returns whether the next answer belongs to an agent who initiated the contact.
+    pub(crate) fn awaits_initiator(&self) -> bool {
+        let latest_first = self.events.iter().rev().map(|entry| &entry.what);
+        latest_first
+            .take_while(|event| **event != HistoryEvent::Plain(SimpleEvent::Connected))
+            .any(|event| *event == HistoryEvent::Plain(SimpleEvent::AgentInitiated))
     }
 
     fn history_slice(&self) -> HistorySlice<'_> {

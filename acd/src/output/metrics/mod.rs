@@ -7,9 +7,9 @@
 
 use crate::collections::digest::Digest;
 use crate::config::{ServiceTarget, Settings};
-use crate::limits;
 use crate::record::Outcome;
 use crate::time::{LogTime, Millis};
+use crate::{level, limits};
 
 /// Minimum number of contacts that must have finished waiting for a service level to be meaningful.
 #[doc(alias = "SAMPLE_SIZE_MIN")]
@@ -95,6 +95,32 @@ impl<C: Counters> Block<C> {
                 counters.digest(out.u8(1));
             }
         }
+    }
+}
+
+impl Block<AgentCounters> {
+    /// Adds spans of handling, available time and other work, in that order, that end at `now`.
+    /// From [`level::SPLIT_AGENT_TIME`], each period gets only the part that lies within it.
+    pub(crate) fn count_spans(
+        &mut self,
+        now: LogTime,
+        settings: &Settings,
+        feature_level: u32,
+        spans: [Millis; 3],
+    ) {
+        self.roll(now, settings);
+        if feature_level < level::SPLIT_AGENT_TIME {
+            self.interval.add_times(spans);
+            self.today.add_times(spans);
+            return;
+        }
+        let part = |skipped: Millis, length: Millis| {
+            spans.map(|span| Millis(span.0.saturating_sub(skipped.0).min(length.0)))
+        };
+        let elapsed = now.since(self.interval_start);
+        self.interval.add_times(part(Millis::ZERO, elapsed));
+        self.previous.add_times(part(elapsed, limits::INTERVAL));
+        self.today.add_times(part(Millis::ZERO, now.since(self.day_start)));
     }
 }
 
@@ -496,13 +522,10 @@ impl AgentCounters {
         add(&mut self.rona, 1);
     }
 
-    pub(crate) fn add_agent_time(&mut self, handling: Millis, available: Millis) {
+    fn add_times(&mut self, [handling, available, at_work]: [Millis; 3]) {
         add_millis(&mut self.handling_ms, handling);
         add_millis(&mut self.available_ms, available);
-    }
-
-    pub(crate) fn add_other_work(&mut self, otherwise: Millis) {
-        add_millis(&mut self.at_work_ms, otherwise);
+        add_millis(&mut self.at_work_ms, at_work);
     }
 
     /// Returns the occupancy: handling / (handling + available).

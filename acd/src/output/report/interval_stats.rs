@@ -14,7 +14,9 @@ use xxhash_rust::xxh3::xxh3_64_with_seed;
 use super::counts::{Attribution, StatsAccumulator};
 use super::keyed_counters::{Counted, Hashed};
 use super::late::is_late;
-use super::{AgentTime, DemandCounters, QualityCounters, ResponseCounters, Subject, Sums};
+use super::{
+    AgentTime, DemandCounters, QualityCounters, ResponseCounters, SPAN_PARTS_MAX, Subject, Sums,
+};
 use crate::channel::Channel;
 use crate::collections::chunks::Chunks;
 use crate::collections::digest::Digest;
@@ -271,27 +273,41 @@ impl IntervalStats {
         }
     }
 
-    /// Adds an agent's handling and available time to the quarter hour that contains `now`.
+    /// Adds a span of an agent's time that ends at `now`. From [`level::SPLIT_AGENT_TIME`], it is
+    /// split among its quarter hours.
     ///
     /// `cached_row` caches the position of the agent's row in `times` to save a lookup. It is
     /// corrected if it is stale, for example because it refers to another `IntervalStats`.
-    pub(crate) fn add_time(
+    pub(crate) fn add_span(
         &mut self,
         agent: &AgentId,
         now: LogTime,
         time: AgentTime,
+        feature_level: u32,
         cached_row: &mut u32,
     ) {
-        if self.since <= now {
-            let quarter = interval_start(now);
-            let is_match = |(at, id): &(LogTime, AgentId)| *at == quarter && id == agent;
-            if !self.times.key_matches_at(*cached_row, is_match) {
-                let key = || (quarter, agent.clone());
-                *cached_row =
-                    self.times.position_or_insert(hash_time(quarter, agent), is_match, key);
-            }
-            self.times.at(*cached_row).merge(time);
+        if now < self.since {
+            return;
         }
+        if feature_level < level::SPLIT_AGENT_TIME {
+            return self.add_time(agent, now, time, cached_row);
+        }
+        // One entry can end the spans of all agents, and the size limit applies only between entries.
+        let room = (2 * limits::TALLY_MAX).saturating_sub(self.len());
+        for (at, part) in time.split(now, room.clamp(1, SPAN_PARTS_MAX)) {
+            self.add_time(agent, at, part, cached_row);
+        }
+    }
+
+    /// Adds an agent's time to the quarter hour that contains `at`.
+    fn add_time(&mut self, agent: &AgentId, at: LogTime, time: AgentTime, cached_row: &mut u32) {
+        let quarter = interval_start(at);
+        let is_match = |(start, id): &(LogTime, AgentId)| *start == quarter && id == agent;
+        if !self.times.key_matches_at(*cached_row, is_match) {
+            let key = || (quarter, agent.clone());
+            *cached_row = self.times.position_or_insert(hash_time(quarter, agent), is_match, key);
+        }
+        self.times.at(*cached_row).merge(time);
     }
 
     /// Returns these statistics' contribution to the state hash. This is 0 before accumulation

@@ -44,7 +44,7 @@ use crate::event::NotReadyReason;
 use crate::event_history::HistoryChunk;
 use crate::ids::{AgentId, QueueId, SiteId};
 use crate::limits;
-use crate::metrics::{OutgoingCounters, QueueCounters, Ratio};
+use crate::metrics::{OutgoingCounters, QueueCounters, Ratio, interval_start};
 use crate::record::{AgentRecord, AgentState, ContactRecord, Record};
 use crate::time::{LogTime, Millis};
 
@@ -169,8 +169,10 @@ impl StatsAccumulator for Sums {
     }
 }
 
-/// The time that an agent spent handling contacts and being available. As on dashboards, a period
-/// is counted when it ends.
+/// The most quarter hours among which one span of an agent's time is split: seven days.
+const SPAN_PARTS_MAX: usize = 7 * 24 * 4;
+
+/// The time that an agent spent handling contacts and being available.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct AgentTime {
     /// Time that the agent spent handling at least one contact.
@@ -184,6 +186,29 @@ impl AgentTime {
     pub fn merge(&mut self, other: Self) {
         add(&mut self.handling, other.handling);
         add(&mut self.available, other.available);
+    }
+
+    /// Splits a span that ends at `end` by quarter hour, newest first. Yields the last instant and
+    /// the time of each part. Part number `parts_max` includes all earlier time.
+    fn split(
+        mut self,
+        mut end: LogTime,
+        parts_max: usize,
+    ) -> impl Iterator<Item = (LogTime, Self)> {
+        (1..=parts_max).map_while(move |number| {
+            let last = LogTime(end.0.saturating_sub(1));
+            let start = interval_start(last);
+            let length = if number == parts_max { u64::MAX } else { end.since(start).0 };
+            let take = |rest: &mut Millis| {
+                let part = rest.0.min(length);
+                rest.0 -= part;
+                Millis(part)
+            };
+            let part =
+                Self { handling: take(&mut self.handling), available: take(&mut self.available) };
+            end = start;
+            (part != Self::default()).then_some((last, part))
+        })
     }
 
     /// Returns occupancy: handling / (handling + available).
@@ -351,6 +376,13 @@ impl Report {
             && let Some(row) = self.row(at, agent.as_str())
         {
             row.time.merge(time);
+        }
+    }
+
+    /// Distributes a span of an agent's time that ends at `end` across the intervals that it covers.
+    pub fn add_span(&mut self, agent: &AgentId, end: LogTime, time: AgentTime) {
+        for (at, part) in time.split(end, SPAN_PARTS_MAX) {
+            self.add_time(agent, at, part);
         }
     }
 

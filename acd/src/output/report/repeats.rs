@@ -17,6 +17,7 @@ use alloc::collections::BTreeMap;
 use super::Report;
 use crate::channel::Channel;
 use crate::collections::digest::Digest;
+use crate::event_history::{HistoryEvent, SimpleEvent};
 use crate::ids::QueueId;
 use crate::limits;
 use crate::metrics::{Ratio, interval_start};
@@ -89,10 +90,15 @@ const CHANNEL_BITS: u32 = 6;
 
 impl QueueVisit {
     /// Summarises a closed contact for repeat-contact detection; the summary applies to every queue
-    /// that the contact passed through. Returns `None` for a consultation, an outbound call or a
-    /// discarded or parked contact.
+    /// that the contact passed through. Returns `None` for a consultation, an outbound call or
+    /// conversation, or a discarded or parked contact.
     pub fn of(record: &ContactRecord) -> Option<Self> {
+        let initiated = HistoryEvent::Plain(SimpleEvent::AgentInitiated);
+        // A resumed conversation that resolves a customer's request stands for its parked contacts.
+        let is_outbound =
+            record.way.iter().any(|entry| entry.what == initiated) && record.resolution().is_none();
         if record.consult_of.is_some()
+            || is_outbound
             || record.channel == Channel::Outgoing
             || record.outcome == Outcome::Discarded
             || record.conversation_times().is_some_and(|times| times.is_parked)

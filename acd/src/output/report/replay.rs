@@ -95,6 +95,9 @@ pub(super) struct HistoryReplay<'a> {
     is_outbound: bool,
     pub is_inbound: bool,
     has_begun: bool,
+    /// Whether the next answer belongs to an agent who initiated the contact. That answer follows
+    /// at once, so it is always in the same history chunk.
+    awaits_initiator: bool,
     /// Whether a conversation has been interrupted.
     was_interrupted: bool,
     pub queue: &'a QueueId,
@@ -118,6 +121,7 @@ impl<'a> HistoryReplay<'a> {
             is_outbound,
             is_inbound: !is_outbound,
             has_begun: false,
+            awaits_initiator: false,
             was_interrupted: false,
             queue,
             entered: origin.at,
@@ -326,7 +330,8 @@ impl<'a> HistoryReplay<'a> {
                 let (since, held_since, hold, ended) = (now, None, Millis::ZERO, None);
                 self.conversation = Some(ConversationTiming { since, held_since, hold, ended });
                 let Some(with) = self.with else { return };
-                if self.is_inbound && self.is_complete {
+                let has_waited = !core::mem::take(&mut self.awaits_initiator);
+                if self.is_inbound && self.is_complete && has_waited {
                     let waited = now.since(self.entered);
                     let target = self.target(counts).within;
                     counts.count_with(now, self.queue, with, |c| c.count_answered(waited, target));
@@ -347,6 +352,7 @@ impl<'a> HistoryReplay<'a> {
                 self.conversation = Some(ConversationTiming { since, held_since, hold, ended });
             }
             SimpleEvent::IslandConversation => self.was_interrupted = true,
+            SimpleEvent::AgentInitiated => self.awaits_initiator = true,
             // A callback's wait starts when it becomes due.
             SimpleEvent::Due => self.entered = now,
             SimpleEvent::PassedOut => {

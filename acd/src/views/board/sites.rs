@@ -91,7 +91,8 @@ impl Board {
             count.busy.add(self.activity(agent).0);
             let mut metrics = agent.metrics;
             let (handling, available) = agent.spent(self.now);
-            metrics.count(self.now, &self.settings, |c| c.add_agent_time(handling, available));
+            let spans = [handling, available, Millis::ZERO];
+            metrics.count_spans(self.now, &self.settings, self.rules, spans);
             count.handling = count.handling.saturating_add(metrics.today.handling_ms);
             count.available = count.available.saturating_add(metrics.today.available_ms);
         }

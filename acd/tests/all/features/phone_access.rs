@@ -1,10 +1,12 @@
 //! Logins by phone: revoked agents, own phones and PINs.
 
 use acd::agent::Presence;
+use acd::channel::Channel;
 use acd::command::{
     AgentCommand, ClusterCommand, Command, ConfigCommand, ContactCommand, IdentityCommand,
     OperationsCommand,
 };
+use acd::config::QueueConfig;
 use acd::features::phone_access::limits::{FAILURES_BEFORE_LOCK, LOCK_MAX, LOCK_MIN};
 use acd::features::phone_access::{PhoneLogin, PhonePinCommand};
 use acd::ids::NodeId;
@@ -77,6 +79,37 @@ fn log_in_by_phone(s: &mut Scene, name: &str) {
 
 fn annas_login<'a>(s: &'a Scene, name: &str, at: &str) -> PhoneLogin<'a> {
     s.centre.phone_login(&agent("anna"), &phone(name, at))
+}
+
+#[test]
+fn phone_login_gets_only_calls_from_level_7() {
+    for (level, offered_to) in [(6, Some("anna")), (7, None)] {
+        let mut s = centre_at(level);
+        s.put_queue(QueueConfig { channels: all_channels(), ..queue_config("billing") });
+        log_in_by_phone(&mut s, "201");
+        s.centre = restored(&s.centre);
+        s.enqueue(on_channel(Channel::Message, "v1", "billing"), "kyiv");
+        assert_eq!(s.with("v1").as_deref(), offered_to, "level {level}");
+        s.call("c1", "billing", "kyiv");
+        assert_eq!(s.with("c1").as_deref(), Some("anna"), "level {level}");
+    }
+}
+
+#[test]
+fn workspace_gets_messages_although_its_phone_accepts_calls() {
+    let mut s = centre();
+    s.put_queue(QueueConfig { channels: all_channels(), ..queue_config("billing") });
+    log_in_by_phone(&mut s, "201");
+    s.enqueue(on_channel(Channel::Message, "v1", "billing"), "kyiv");
+    s.apply_ok("anna", log_in("anna"));
+    assert_eq!(s.with("v1").as_deref(), Some("anna"));
+
+    let (agent, epoch) = (agent("anna"), s.epoch("anna"));
+    s.apply_ok("anna", AgentCommand::UsePhone { agent, epoch, phone: None, alone: true });
+    s.accept("v1");
+    s.complete("v1");
+    s.enqueue(on_channel(Channel::Message, "v2", "billing"), "kyiv");
+    assert_eq!(s.with("v2").as_deref(), Some("anna"));
 }
 
 #[test]

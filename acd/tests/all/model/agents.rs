@@ -60,7 +60,8 @@ impl Model {
             }
             AgentCommand::UsePhone { agent, epoch, phone, alone } => {
                 self.own_session(who, &agent, epoch)?;
-                return self.use_phone(&agent, phone, alone);
+                let is_by_connector = self.connector_site(who).is_some();
+                return self.use_phone(&agent, phone, alone, is_by_connector);
             }
             AgentCommand::PhoneInUse { agent, in_use } => {
                 return self.set_phone_in_use(&agent, in_use);
@@ -115,6 +116,11 @@ impl Model {
         let before = self.agents[id].clone();
         let session = Session { epoch, node, site: site.clone() };
         self.change_phone(id, |agent| agent.session = Some(session));
+        if self.connector_site(who).is_none()
+            && let Some(selected) = &mut self.am(id).session_phone
+        {
+            selected.lacks_desktop = false;
+        }
         let instead_of = before.session.map(|s| SessionEpoch(s.epoch));
         let session_epoch = SessionEpoch(epoch);
         self.am(id).presence = match before.presence.clone() {

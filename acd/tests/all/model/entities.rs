@@ -337,6 +337,12 @@ impl Agent {
             && self.pending.as_ref().is_none_or(passes)
             && self.config.capacity.max[medium as usize] > 0
             && !self.closed_media.contains(medium)
+            && self.is_equipped_for(medium)
+    }
+
+    /// Returns whether the agent has the desktop that every medium but voice needs.
+    pub fn is_equipped_for(&self, medium: Medium) -> bool {
+        medium == Medium::Voice || self.session_phone.as_ref().is_none_or(|it| !it.lacks_desktop)
     }
 }
 

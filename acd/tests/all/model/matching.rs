@@ -157,7 +157,7 @@ impl Model {
         let is_taken = self.is_phone_taken(&agent.config.id);
         let is_closed =
             |m: &Medium| agent.closed_media.contains(*m) || *m == Medium::Voice && is_taken;
-        let free = Medium::ALL.into_iter().filter(|m| !is_closed(m));
+        let free = Medium::ALL.into_iter().filter(|m| !is_closed(m) && agent.is_equipped_for(*m));
         free.filter(|m| has_room(*m)).fold(Media::NONE, Media::with)
     }
 

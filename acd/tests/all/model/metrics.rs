@@ -107,6 +107,20 @@ impl Model {
         count(block, self.now, &self.settings, add);
     }
 
+    /// Counts the last `spent` ms of an agent's time. From level 7, each period gets its overlap.
+    pub fn count_span(&mut self, agent: &AgentId, spent: u64, add: fn(&mut AgentCounters, u64)) {
+        if self.feature_level < 7 {
+            return self.count_agent(agent, |c| add(c, spent));
+        }
+        let block = &mut self.agents.get_mut(agent).expect("an agent").metrics;
+        roll(block, self.now, &self.settings);
+        let (now, start) = (self.now.0, block.interval_start.0);
+        let overlap = |from: u64, to: u64| to.saturating_sub(from.max(now - spent));
+        add(&mut block.interval, overlap(start, now));
+        add(&mut block.previous, overlap(start.saturating_sub(INTERVAL), start));
+        add(&mut block.today, overlap(block.day_start.0, now));
+    }
+
     /// Returns an agent's occupancy for the day in millionths, rounded half up, or 0 without data.
     pub fn occupancy_ppm(&self, agent: &AgentId) -> u32 {
         let mut block = self.agents[agent].metrics;

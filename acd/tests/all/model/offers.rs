@@ -153,11 +153,11 @@ impl Model {
             return;
         }
         if busy {
-            self.count_agent(agent, |c| c.handling_ms += spent);
+            self.count_span(agent, spent, |c, ms| c.handling_ms += ms);
         } else if ready {
-            self.count_agent(agent, |c| c.available_ms += spent);
+            self.count_span(agent, spent, |c, ms| c.available_ms += ms);
         } else if self.is_on_work_break(agent) {
-            self.count_agent(agent, |c| c.at_work_ms += spent);
+            self.count_span(agent, spent, |c, ms| c.at_work_ms += ms);
         }
     }
 }

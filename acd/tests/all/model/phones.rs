@@ -33,7 +33,13 @@ impl Model {
         self.emit_revised(ObjectKind::Agent, id.as_str(), revision)
     }
 
-    pub fn use_phone(&mut self, id: &AgentId, phone: Option<Phone>, phone_only: bool) -> Outcome {
+    pub fn use_phone(
+        &mut self,
+        id: &AgentId,
+        phone: Option<Phone>,
+        phone_only: bool,
+        is_by_connector: bool,
+    ) -> Outcome {
         if let Some(phone) = &phone {
             self.find_site(&phone.site)?;
         }
@@ -46,8 +52,9 @@ impl Model {
         if phone_only != self.is_phone_only(id) && calls.next().is_some() {
             return Err(Rejection::AgentBusy { agent: id.as_str().into() });
         }
-        let session_phone = SessionPhone { phone, alone: phone_only };
-        let nothing = SessionPhone { phone: None, alone: false };
+        let lacks_desktop = phone_only && is_by_connector && self.feature_level >= 7;
+        let session_phone = SessionPhone { phone, alone: phone_only, lacks_desktop };
+        let nothing = SessionPhone { phone: None, alone: false, lacks_desktop: false };
         let session_phone = Some(session_phone).filter(|session_phone| *session_phone != nothing);
         self.change_phone(id, |agent| agent.session_phone = session_phone);
         Ok(Reply::Done)

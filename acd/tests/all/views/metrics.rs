@@ -6,8 +6,10 @@ use acd::config::{Overflow, QueueConfig, ServiceTarget};
 use acd::ids::NodeId;
 use acd::limits;
 use acd::metrics::{AgentCounters, QueueCounters, Ratio};
+use acd::report::Subject;
 use acd::time::{LogTime, Millis};
 
+use super::reports::{report, stats_records};
 use crate::scene::*;
 
 /// Creates a test centre with one queue, served by the agent Anna in Kyiv, with a 20 s service
@@ -384,6 +386,54 @@ fn wait_counts_in_interval_in_which_it_ended() {
     assert_eq!(block(&s).today.offered, 1);
     s.advance(Millis::days(1));
     assert_eq!(block(&s).today.offered, 0, "counters reset on a new day");
+}
+
+#[test]
+fn agent_time_is_split_among_its_intervals_from_level_7() {
+    for (level, live, reported) in [
+        (6, [(0, 20), (20, 0)], vec![(0, 20), (20, 0)]),
+        (7, [(10, 5), (10, 0)], vec![(0, 15), (10, 5), (10, 0)]),
+    ] {
+        let mut s = Scene::at_level(level);
+        s.put_queue(queue_config("billing"));
+        s.advance(limits::INTERVAL);
+        s.add_ready_agent("anna", "kyiv", &[("billing", 1)]);
+        s.advance(Millis::minutes(20));
+        s.call("c1", "billing", "kyiv");
+        s.connect("c1");
+        s.advance(Millis::minutes(20));
+        s.complete("c1");
+
+        let minutes = |handling: u64, available: u64| (handling / 60_000, available / 60_000);
+        let block = s.centre.agent(&agent("anna")).unwrap().metrics;
+        let counted =
+            [block.previous, block.interval].map(|it| minutes(it.handling_ms, it.available_ms));
+        assert_eq!(counted, live, "level {level}");
+        assert_eq!(minutes(block.today.handling_ms, block.today.available_ms), (20, 20));
+        let report = report(&s, &stats_records(&s), Subject::Agent, Some(limits::INTERVAL));
+        let times = report.rows().values().map(|row| row.time);
+        let times = times.map(|it| minutes(it.handling.0, it.available.0));
+        assert_eq!(times.filter(|it| *it != (0, 0)).collect::<Vec<_>>(), reported, "level {level}");
+    }
+}
+
+#[test]
+fn todays_agent_time_excludes_yesterday() {
+    let mut s = scene();
+    s.advance(Millis::days(1));
+    s.log_out("anna");
+    let since_midnight = s.now - s.centre.settings().day_start(LogTime(s.now)).0;
+    assert_eq!(agent_day(&s, "anna").available_ms, since_midnight);
+}
+
+#[test]
+fn long_span_keeps_its_total_in_a_bounded_number_of_intervals() {
+    let mut s = scene();
+    s.advance(Millis::days(30));
+    s.log_out("anna");
+    let times = &s.centre.interval_stats().times;
+    assert_eq!(times.len(), 7 * 24 * 4);
+    assert_eq!(times.values().map(|time| time.available.0).sum::<u64>(), Millis::days(30).0);
 }
 
 #[test]

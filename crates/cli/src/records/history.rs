@@ -223,6 +223,7 @@ fn plain_text(plain: Plain) -> &'static str {
         Plain::RefusedToCarrier => tr!("contact-event-refused-to-carrier"),
         Plain::InIvr => tr!("contact-event-in-ivr"),
         Plain::IslandConversation => tr!("contact-event-island-conversation"),
+        Plain::AgentInitiated => tr!("contact-event-agent-initiated"),
         Plain::Unspecified => tr!("contact-event-unknown"),
     }
 }

@@ -48,3 +48,4 @@ report-definition-surveys = CSAT: mean answer, 0–100; NPS: % promoters − % d
 report-definition-containment = containment: sessions completed by self-service / all sessions
 report-open-contacts-note = contacts that are still open are counted once they close
 report-period-today = period of totals: the current reporting day, including contacts that are still open
+contact-event-agent-initiated = initiated by an agent

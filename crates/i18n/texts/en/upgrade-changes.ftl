@@ -21,3 +21,6 @@ upgrade-change-waiting-chats = A chat waits for an agent even if its visitor lea
 upgrade-change-blocks = A block of a web form's mail applies only to its author. An existing block whose author is no longer known covers only mail that the sender wrote.
 upgrade-change-fallback-queue = A messenger's message goes to another queue if its own is missing or does not take messages.
 upgrade-change-erased-list = `customer erased` and `customer erase --erased` encrypt the list with the recovery key, unless you add --clear-text.
+upgrade-change-agent-initiated = A conversation that an agent starts, reopens or resumes counts as handled, but not as offered or answered. The service level of written channels may fall.
+upgrade-change-agent-time = Agents' handling and available time is split among the intervals and days that it spans. Earlier occupancy figures do not change.
+upgrade-change-voice-only = From their next login, agents who log in by phone are offered only calls.

@@ -47,3 +47,4 @@ report-definition-surveys = CSAT: средняя оценка, 0–100; NPS: % �
 report-definition-containment = самообслуживание: сеансы, завершённые без оператора / все сеансы
 report-open-contacts-note = ещё открытые обращения будут учтены после их закрытия
 report-period-today = период итогов: текущий отчётный день, включая ещё открытые обращения
+contact-event-agent-initiated = инициировано оператором

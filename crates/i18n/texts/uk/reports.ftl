@@ -47,3 +47,4 @@ report-definition-surveys = CSAT: середня оцінка, 0–100; NPS: % �
 report-definition-containment = самообслуговування: сеанси, завершені без оператора / усі сеанси
 report-open-contacts-note = ще відкриті звернення буде враховано після їх закриття
 report-period-today = період підсумків: поточний звітний день, включно зі ще відкритими зверненнями
+contact-event-agent-initiated = ініційовано оператором

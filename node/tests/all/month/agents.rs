@@ -77,16 +77,18 @@ impl AgentModel {
     }
 
     /// Adds the time since the agent's last change to the expected handling or available time,
-    /// attributing all of it to the reporting interval that contains `at`.
+    /// splitting it across its 15-minute intervals.
     fn count(&mut self, at: LogTime, id: &AgentId, rows: &mut ExpectedRows) -> &mut Agent {
         let agent = self.0.entry(id.clone()).or_default();
-        let spent = at.since(agent.counted_to).0;
-        if agent.contacts > 0 {
-            rows.row_at(ReportSubject::Agents, at, id.as_str()).handling_ms += spent;
-        } else if agent.presence == Presence::Ready {
-            rows.row_at(ReportSubject::Agents, at, id.as_str()).available_ms += spent;
+        let mut from = mem::replace(&mut agent.counted_to, at);
+        while (agent.contacts > 0 || agent.presence == Presence::Ready) && from < at {
+            let until = LogTime((from.0 / QUARTER_MS + 1) * QUARTER_MS).min(at);
+            let row = rows.row_at(ReportSubject::Agents, from, id.as_str());
+            let time =
+                if agent.contacts > 0 { &mut row.handling_ms } else { &mut row.available_ms };
+            *time += until.since(from).0;
+            from = until;
         }
-        agent.counted_to = at;
         agent
     }
 

@@ -3,9 +3,12 @@
 use acd::command::Put;
 use acd::config::{Priority, WholeQueue};
 use acd::features::conversations::InboxProgress;
+use acd::metrics::QueueCounters;
+use acd::report::{QueueVisit, Subject};
 use proto::stored::v1;
 
 use super::*;
+use crate::views::reports::{report, stats_records};
 
 fn allow_picking(s: &mut Scene) {
     let mut whole = WholeQueue::from(support());
@@ -84,6 +87,48 @@ fn missed_chat_can_be_answered() {
     assert_eq!(s.record(&id).first_response(), None);
 }
 
+/// Returns the queue's offered, answered and handled contacts, on which the live counters, the
+/// contact records and the interval statistics must agree.
+fn queue_counts(s: &Scene) -> [u32; 3] {
+    let counts = |it: QueueCounters| [it.offered, it.answered, it.handled];
+    let live = counts(s.centre.queue(&queue("support")).unwrap().metrics.today);
+    let contacts = s.records.iter().filter(|record| matches!(record, Record::Contact(_)));
+    for records in [contacts.cloned().collect(), stats_records(s)] {
+        let rows = report(s, &records, Subject::Queue, None).into_rows();
+        assert_eq!(rows.values().map(|row| counts(row.contacts)).collect::<Vec<_>>(), [live]);
+    }
+    live
+}
+
+#[test]
+fn reopened_mail_is_not_offered_or_answered_from_level_7() {
+    for (level, counts, is_visit) in [(6, [2, 2, 2], true), (7, [1, 1, 2], false)] {
+        let (mut s, first) = answered_at(level, Channel::Email);
+        s.apply_ok("anna", reply(&s, &first, "done", Some(1)));
+        s.complete(&first);
+        s.apply_ok("anna", pick(&first));
+        let id = open_contact(&s).unwrap();
+        s.complete(&id);
+        assert_eq!(queue_counts(&s), counts, "level {level}");
+        assert_eq!(QueueVisit::of(s.record(&id)).is_some(), is_visit, "level {level}");
+    }
+}
+
+#[test]
+fn resumed_mail_is_offered_only_after_a_transfer() {
+    let (mut s, pending) = parked();
+    s.apply_ok("anna", pick(&pending));
+    let id = open_contact(&s).unwrap();
+    s.not_ready("anna", "lunch");
+    s.add_ready_agent("boris", "lviv", &[("support", 1)]);
+    s.transfer(&id, to_queue("support"));
+    s.accept(&id);
+    s.apply_ok("boris", reply(&s, &id, "done", Some(u32::MAX)));
+    s.complete(&id);
+    assert_eq!(queue_counts(&s), [2, 2, 3]);
+    assert!(QueueVisit::of(s.record(&id)).is_some(), "the request counts once for repeats");
+}
+
 #[test]
 fn agent_starts_a_mail_once_and_only_to_valid_addresses() {
     let mut s = scene();
@@ -124,4 +169,5 @@ fn agent_starts_a_mail_once_and_only_to_valid_addresses() {
     assert_eq!(s.refused("boris", send("a@b.test\r\nBcc: c@d.test")).code(), "malformed");
     s.apply_ok("boris", send("a@b.test"));
     assert_eq!(s.centre.outbox_len(), 1);
+    assert_eq!(s.centre.queue(&queue("support")).unwrap().metrics.today.offered, 0);
 }

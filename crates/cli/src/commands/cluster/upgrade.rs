@@ -56,6 +56,9 @@ fn changed_defaults(level: u32) -> Vec<&'static str> {
         tr!("upgrade-change-join-tokens"),
         tr!("upgrade-change-call-privacy"),
         tr!("upgrade-change-channel-targets"),
+        tr!("upgrade-change-agent-initiated"),
+        tr!("upgrade-change-agent-time"),
+        tr!("upgrade-change-voice-only"),
         tr!("upgrade-change-contact-files"),
         tr!("upgrade-change-rescue"),
         tr!("upgrade-change-island-mode"),
@@ -65,6 +68,7 @@ fn changed_defaults(level: u32) -> Vec<&'static str> {
         tr!("upgrade-change-waiting-chats"),
         tr!("upgrade-change-agents-work"),
         tr!("upgrade-change-backups"),
+        tr!("upgrade-change-erased-list"),
         tr!("upgrade-change-recordings"),
     ]
 }

@@ -45,7 +45,7 @@ impl ReportInputs {
     pub fn unrecorded(&self) -> Report {
         let mut report = Report::new(self.subject, self.time.clone(), self.scale.clone());
         self.states.iter().for_each(|state| report.add(state));
-        self.times.iter().for_each(|(agent, time)| report.add_time(agent, self.now, *time));
+        self.times.iter().for_each(|(agent, time)| report.add_span(agent, self.now, *time));
         report.add_tally(&self.pending_stats);
         report
     }

@@ -13,8 +13,8 @@ const AGENTS_MAX = 50
 /**
  * Divides a ready period into quarter hours, each with its share of time on contacts.
  *
- * An activity is counted when it ends. A quarter without a figure therefore lies within the activity
- * that dominates the next figure.
+ * Below feature level 7, an activity is counted when it ends. A quarter without a figure therefore lies
+ * within the activity that dominates the next figure.
  * @param {{from: number, to: number}} period
  * @param {Quarter[]} quarters Oldest first.
  */
