@@ -1,6 +1,5 @@
 //! Composes a reply with its threading headers, signature, quoted history and attachments.
 
-use jiff::Timestamp;
 use lettre::message::header::{ContentTransferEncoding, ContentType, HeaderName, HeaderValue};
 use lettre::message::{Attachment, Body, Mailbox as NamedAddress, MultiPart, SinglePart};
 use lettre::{Address, Message};
@@ -181,9 +180,8 @@ fn quote_history(config: &MailboxConfig, earlier: &[&ThreadMail<'_>]) -> String 
     });
     let mut text = String::new();
     for (depth, (message, address)) in quoted.take(QUOTED_MESSAGES_MAX).enumerate() {
-        let at =
-            Timestamp::from_millisecond(message.record.at_ms.cast_signed()).unwrap_or_default();
-        let (marks, at) = ("> ".repeat(depth), at.strftime("%Y-%m-%d %H:%M UTC"));
+        let (marks, at) =
+            ("> ".repeat(depth), forward::format_date(message.record, message.content));
         text += &format!("\n{}\n{marks}{at}, <{address}>:", marks.trim_end());
         for line in lines_before_quote(&message.content.text) {
             text += format!("\n{marks}> {line}").trim_end();
@@ -223,6 +221,7 @@ mod tests {
             reply_to: reply_to.into(),
             text: text.into(),
             subject: "Замовлення\r\nBcc: taras@customer.test".into(),
+            arrived_at_ms: (!reply_to.is_empty()).then_some(60_000),
             ..MessageContent::default()
         };
         let history = thread.iter().map(|pair| {
@@ -262,9 +261,9 @@ mod tests {
         let parsed = ParsedMail::parse(&raw);
         assert_eq!(
             parsed.text(),
-            "Today.\n\n1970-01-01 00:00 UTC, <olena@customer.test>:\n> When?\n>\n\
+            "Today.\n\n1970-01-01 00:01 UTC, <olena@customer.test>:\n> When?\n>\n\
              > 1970-01-01 00:00 UTC, <support@shop.test>:\n> > In Lviv.\n> >\n\
-             > > 1970-01-01 00:00 UTC, <olena@customer.test>:\n> > > Where?"
+             > > 1970-01-01 00:01 UTC, <olena@customer.test>:\n> > > Where?"
         );
         assert_eq!(parsed.attachment(0).unwrap(), b"a\nb\n");
         assert_eq!(parsed.content(0, false).attachments[0].name, "ціни.csv");

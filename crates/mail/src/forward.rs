@@ -7,7 +7,7 @@ use mail_thread::{MailThread, message_name};
 use messaging::{InboxError, OutgoingReply};
 use proto::api::v1::RecordedMessage;
 use proto::api::v1::recorded_message::Delivery;
-use proto::stored::v1::MessageAuthor;
+use proto::stored::v1::{MessageAuthor, MessageContent};
 use upstream::originals::{OriginalError, OriginalPart};
 
 use crate::config::MailboxConfig;
@@ -104,6 +104,13 @@ where
     Ok(whole)
 }
 
+/// Formats a mail's date: its arrival at the mailbox, which can be long before its import.
+pub(crate) fn format_date(record: &RecordedMessage, content: &MessageContent) -> String {
+    let at_ms = content.arrived_at_ms.unwrap_or(record.at_ms);
+    let at = Timestamp::from_millisecond(at_ms.cast_signed()).unwrap_or_default();
+    at.strftime("%Y-%m-%d %H:%M UTC").to_string()
+}
+
 /// Renders `mails`, newest first, each with its headers and unchanged text.
 pub(crate) fn render(config: &MailboxConfig, mails: &[RecordedMessage]) -> String {
     let mut text = String::new();
@@ -116,13 +123,11 @@ pub(crate) fn render(config: &MailboxConfig, mails: &[RecordedMessage]) -> Strin
             _ => config.address.email.to_string(),
         };
         let is_redirected = !content.reply_to.eq_ignore_ascii_case(&from);
-        let at_ms = content.arrived_at_ms.unwrap_or(record.at_ms);
-        let at = Timestamp::from_millisecond(at_ms.cast_signed()).unwrap_or_default();
         text += "\n\n---------- Forwarded message ----------";
         for (name, value) in [
             ("From", from),
             ("Reply-To", if is_redirected { content.reply_to.clone() } else { String::new() }),
-            ("Date", at.strftime("%Y-%m-%d %H:%M UTC").to_string()),
+            ("Date", format_date(record, content)),
             ("Subject", content.subject.clone()),
             ("To", content.to.join(", ")),
             ("Cc", content.cc.join(", ")),
