@@ -157,8 +157,13 @@ fn every_read_answers_locally_or_explains_how_to_restore_the_quorum() {
     fs::write(world.data_path("list.csv"), "Phone\n+380671234567\n").expect("writable");
     let tone: Vec<i16> = (0..8_000).map(|sample| sample % 20 * 500 - 5_000).collect();
     fs::write(world.data_path("welcome.wav"), wav::encode(&tone)).expect("writable");
+    let destination = world.data_path("off-site");
+    fs::create_dir(&destination).expect("writable");
+    let off_site = format!("[backup]\ndestination = \"{}\"\n", destination.display());
+    fs::write(world.data_path("backup.toml"), off_site).expect("writable");
     for line in [
         "apply -f DIR/centre.toml",
+        "apply -f DIR/backup.toml",
         "prompt upload welcome DIR/welcome.wav",
         "campaign create spring --list DIR/list.csv --queue support --caller-id +380441234567",
     ] {
@@ -166,7 +171,7 @@ fn every_read_answers_locally_or_explains_how_to_restore_the_quorum() {
     }
     enqueue_mail(&world);
     let backup = world.data_path("all.qc").display().to_string();
-    world.must_run(&["snapshot", "save", &backup, "--without-authority"]);
+    world.must_run(&["snapshot", "save", &backup, "--without-authority", "--clear-text"]);
     world.grow_to_three();
     world.kill("lviv");
     world.kill("dnipro");
@@ -187,6 +192,9 @@ fn every_read_answers_locally_or_explains_how_to_restore_the_quorum() {
     let check = world.run_as_operator(&["--timeout", "2s", "snapshot", "check", &backup]);
     let warnings = text(&check.stderr);
     assert!(check.status.success() && warnings.contains("may lack this check"), "{warnings}");
+    let save = world.run_as_operator(&["--timeout", "2s", "snapshot", "save", &backup, "--force"]);
+    let advice = text(&save.stderr);
+    assert!(advice.contains("node recover") && !advice.contains("stale"), "{advice}");
 
     // Following the advice makes the remaining reads work.
     world.start(&["run"], "lviv");

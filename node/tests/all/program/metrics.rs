@@ -235,9 +235,11 @@ async fn documented_table_matches_scrape() {
                 let names = scrape.samples.iter().map(|(name, _, _)| scrape.family(name));
                 let with: BTreeSet<_> = names.collect();
                 let mut families = scrape.types.keys().map(String::as_str);
-                // Only a holder forecasts its volume.
+                // Only a holder forecasts its volume, and this centre has no off-site destination.
                 let is_optional = |name: &str| {
-                    name.starts_with("process_") || name == "quorumcall_recordings_full_in_seconds"
+                    name.starts_with("process_")
+                        || name == "quorumcall_recordings_full_in_seconds"
+                        || name == "quorumcall_backup_off_site_last_timestamp_seconds"
                 };
                 families.all(|name| with.contains(name) || is_optional(name))
             })
