@@ -326,11 +326,9 @@ mod tests {
         assert!(names("ele").contains(&"elevate".into()));
         assert_eq!(names("elevate 15m "), [""; 0]);
         assert!(!names("de").contains(&"demo".into()));
-        assert_eq!(
-            names("snapshot "),
-            ["save", "inspect", "list", "held", "discard", "resume"],
-            "`restore` is only available in the shell"
-        );
+        assert_eq!(names("snapshot s"), ["status", "secret", "save"]);
+        assert_eq!(names("snapshot res"), ["resume"], "`restore` is only available in the shell");
+        assert_eq!(names("snapshot ch"), [""; 0]);
         assert_eq!(names("context "), [""; 0]);
     }
 

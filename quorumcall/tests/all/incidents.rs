@@ -22,14 +22,7 @@ fn full_outage_is_an_incident_that_survives_restore() {
     });
     world.must_run(&["incident", "note", "1", "Kernel panic"]);
     let file = world.data_path("backup.qc").display().to_string();
-    world.must_run(&[
-        "snapshot",
-        "save",
-        &file,
-        "--without-authority",
-        "--clear-text",
-        "--clear-text",
-    ]);
+    world.must_run(&["snapshot", "save", &file, "--without-authority", "--clear-text"]);
     world.kill("kyiv");
 
     let listen = reserve_address();

@@ -29,7 +29,7 @@ const KEY_CHECKED_COMMANDS: [&str; 8] = [
     "node keep 2",
     "cluster join-token --site odesa",
     "cluster revoke-token TOKEN",
-    "snapshot save FILE --without-authority",
+    "snapshot save FILE --without-authority --clear-text",
     "context add released",
     "context use released",
     "context remove released",

@@ -34,7 +34,7 @@ fn migrated_recording_is_exported_and_erased_without_its_record() {
     run_at(AFTER_LEVEL_5, || {
         let mut cluster = ReleasedCluster::start(current_binary(), FIXTURE);
         cluster.wait_for_lost_agents();
-        cluster.run_ok("snapshot save early.qc --without-authority --clear-text --clear-text");
+        cluster.run_ok("snapshot save early.qc --without-authority --clear-text");
         CUSTOMER.write(&cluster);
         cluster.finalise_upgrade();
         CUSTOMER.wait_until_attributed(&cluster);

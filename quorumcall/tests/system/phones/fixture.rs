@@ -437,14 +437,7 @@ impl PhoneFixture {
     pub fn save_backup(&self) -> PathBuf {
         let file = self.cluster.dir().join("backup.qc");
         let path = file.display().to_string();
-        self.must_succeed(&[
-            "snapshot",
-            "save",
-            &path,
-            "--without-authority",
-            "--clear-text",
-            "--clear-text",
-        ]);
+        self.must_succeed(&["snapshot", "save", &path, "--without-authority", "--clear-text"]);
         file
     }
 

@@ -198,7 +198,9 @@ fn default_passphrase(
             tr!("backup-key-needs-upgrade").into()
         }
         // The CA key may be kept offline.
-        ClientError::Unavailable { .. } | ClientError::NotYet { .. }
+        ClientError::Unavailable { .. }
+        | ClientError::NotYet { .. }
+        | ClientError::Unknown { .. }
             if matches!(connection.has_quorum(), Ok(true)) =>
         {
             tr!("backup-key-unavailable", why = Failure::from_error(&error).why)

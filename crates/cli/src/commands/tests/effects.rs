@@ -155,7 +155,6 @@ const LINES: &[(&str, Effect)] = &[
     ("snapshot held", Effect::Read),
     ("snapshot discard --all", Effect::Change),
     ("snapshot resume", Effect::Change),
-    ("snapshot restore f --site lviv --listen a:1 --data d --profile wan", Effect::Change),
     ("identity issue vera --out f", Effect::Change),
     ("identity list", Effect::Read),
     ("identity revoke vera", Effect::Change),
@@ -197,13 +196,15 @@ const LINES: &[(&str, Effect)] = &[
 ];
 
 /// Mutating commands without `--dry-run`. Monitoring, backups and test events change only the
-/// audit log, and `snapshot inspect` previews a backup.
-const WITHOUT_PLAN: [&str; 9] = [
+/// audit log, `snapshot inspect` previews a backup, and a secret is never shown.
+const WITHOUT_PLAN: [&str; 11] = [
+    "snapshot key",
+    "snapshot now",
+    "snapshot secret",
     "agent listen",
     "recording play",
     "snapshot save",
     "snapshot check",
-    "snapshot restore",
     "alarm acknowledge",
     "alarm shelve",
     "alarm unshelve",

@@ -23,6 +23,8 @@ use crate::terminal::Terminal;
 
 const POLL_INTERVAL: Duration = Duration::from_millis(250);
 
+const STATUS_COMMAND: &str = "quorumcall snapshot status";
+
 /// Arguments of `quorumcall snapshot now`.
 #[derive(Debug, Args)]
 pub struct NowArgs {
@@ -64,7 +66,7 @@ pub(super) fn run(
     terminal: &mut dyn Terminal,
 ) -> Result<CommandOutput, Failure> {
     let sent = SentCommand::command(connection, &BackupCommand::Start.into(), reason.as_ref())?;
-    let committed = sent.committed(tr!("backup-now-uncertainty"), "quorumcall snapshot status")?;
+    let committed = sent.committed(tr!("backup-now-uncertainty"), STATUS_COMMAND)?;
     let Reply::Revised { revision: request } = committed.reply else {
         return Err(missing_field_failure("revision"));
     };
@@ -86,7 +88,7 @@ pub(super) fn run(
             ErrorCode::Precondition,
             tr!("backup-now-unfinished"),
             tr!("backup-now-waiting", locations),
-            tr!("remedy-check-current-state", command = "quorumcall snapshot status"),
+            tr!("remedy-check-current-state", command = STATUS_COMMAND),
         )),
         why if why.is_empty() => None,
         why => Some(Failure::new(

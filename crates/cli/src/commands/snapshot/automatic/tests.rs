@@ -51,7 +51,7 @@ fn status_shows_errors_and_remedies() {
 #[test]
 fn requested_backup_succeeds_only_if_every_location_does() {
     let run =
-        |second| with_reports([answered(None), second]).run(&["snapshot", "now", "--wait", "1ms"]);
+        |second| with_reports([answered(None), second]).run(&["snapshot", "now", "--wait", "1s"]);
     run(answered(None)).assert_ok();
     for (second, cause) in [
         (answered(Some("no space")), "node 2 at kyiv: no space"),
