@@ -103,6 +103,10 @@ impl StoreFixture {
             },
             ..ClusterOptions::default()
         };
+        Self::with_options(options).await
+    }
+
+    async fn with_options(options: ClusterOptions<'_>) -> Self {
         let centre = TestCentre::on(Cluster::bootstrap_with_options(options).await).await;
         for listener in ["lida", "lev"] {
             centre.cluster.grant(listener, &[Role::Listener], None).await;

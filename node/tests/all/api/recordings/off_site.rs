@@ -3,6 +3,7 @@
 use acd::command::Put;
 use acd::features::backups::limits::KEEP_DEFAULT;
 use acd::features::backups::{BackupCommand, BackupSettings};
+use node::bootstrap::CA_FILE;
 
 use super::*;
 
@@ -19,7 +20,16 @@ fn files_below(dir: &Path, suffix: &str) -> Vec<PathBuf> {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn lost_parts_return_from_the_destination_and_erased_ones_leave_it() {
-    let (mut store, dir) = (StoreFixture::open().await, tempfile::tempdir().unwrap());
+    // Node 1 is the first to have the recovery key, so it uploads without being a holder.
+    let options = ClusterOptions {
+        prepare: &|cluster, dir| match dir.ends_with("node-1") {
+            true => cluster.ca.save(&dir.join(CA_FILE)).unwrap(),
+            false => add_setting(dir, HOLDER_SETTING),
+        },
+        ..ClusterOptions::default()
+    };
+    let (mut store, dir) =
+        (StoreFixture::with_options(options).await, tempfile::tempdir().unwrap());
     let files = |suffix| files_below(dir.path(), suffix);
     let erased = store.record_call("erased", CUSTOMER).await;
     let kept = RecordingPart { bytes: WAV_BYTES as u64, ..part("kept-call", "billing", 1) };
@@ -29,7 +39,6 @@ async fn lost_parts_return_from_the_destination_and_erased_ones_leave_it() {
     let (destination, keep_ms) = (dir.path().display().to_string(), KEEP_DEFAULT.0);
     let settings = BackupSettings { destination, keep_ms, recordings: true, ..Default::default() };
     store.apply(Put::new(settings)).await;
-    store.apply(BackupCommand::Start).await;
     let counts = || [".wav", ".meta", ".text", ".retired"].map(|suffix| files(suffix).len());
     wait_until("both parts are uploaded", || counts() == [2, 1, 1, 0]).await;
     for file in [files(".wav"), files(".text")].concat() {
@@ -52,7 +61,9 @@ async fn lost_parts_return_from_the_destination_and_erased_ones_leave_it() {
     store.wait_mirrored(&kept).await;
     assert!(store.read(1, "lida", &kept).await.unwrap() == wav(kept.bytes)[..RANGE_BYTES]);
     assert_eq!(store.search("lida", search_for("refund")).await, ["kept-call"]);
-    wait_until("the erased part is retired", || counts() == [2, 1, 1, 1]).await;
+    // A restarted uploader may retire the part with the first backup, and delete it with the second.
+    let is_retired = || matches!(counts(), [2, 1, 1, 1] | [1, 0, 1, 0]);
+    wait_until("the erased part is retired", is_retired).await;
     assert!([2, 3].iter().all(|node| store.files(*node, &erased).is_empty()));
 
     // The earlier backups expire.
