@@ -13,7 +13,7 @@ use crate::config::limit;
 use crate::contact::{Contact, Stage};
 use crate::event::OfferEnd;
 use crate::ids::{AgentId, ContactId, PrincipalId, QueueId};
-use crate::record::{Outcome as Ending, customer};
+use crate::record::{Amended, Amendment, Outcome as Ending, customer};
 use crate::rejection::Rejection;
 use crate::reply::Reply;
 use crate::scope::Scope;
@@ -227,7 +227,15 @@ impl Centre {
             let customer = Label::new(&id)?;
             blocked.insert(BlockedSender { contact, customer, queue, since, sender });
         }
-        self.close_conversations(&contacts)
+        let reply = self.close_conversations(&contacts)?;
+        // Otherwise the blocked sender would be listed as an unserved customer.
+        let [contact] = contacts;
+        if self.supports_level(crate::level::UNSERVED_CUSTOMERS)
+            && !self.erasures.has_contact(&contact)
+        {
+            self.history_chunks.push(Amendment { contact, what: Amended::Dismissed });
+        }
+        Ok(reply)
     }
 
     /// Narrows the blocks of feature level 6, which cover every author of a sender such as a web form,

@@ -85,6 +85,22 @@ fn blocked_senders_mail_is_set_aside_until_the_block_ends() {
     assert_eq!(s.state(&next), "offered");
 }
 
+#[test]
+fn block_dismisses_the_sender_from_the_unserved_list() {
+    use acd::record::{Amended, Record};
+    let level = acd::level::UNSERVED_CUSTOMERS;
+    for (level, expected) in [(level, true), (level - 1, false)] {
+        let mut s = scene_at(level);
+        let (id, _) = post(&mut s, mail_with("t", "spam", &[("from", "spam@x.test")]));
+        s.apply_ok("olena", C::Block { contact: contact(&id), whole_sender: false });
+        let is_dismissed = s.records.iter().any(|record| {
+            matches!(record, Record::Amendment(it)
+                if it.what == Amended::Dismissed && it.contact == contact(&id))
+        });
+        assert_eq!(is_dismissed, expected, "level {level}");
+    }
+}
+
 /// Returns a mail in the thread `key` with the given attributes.
 fn mail_with(key: &str, text: &str, attributes: &[(&str, &str)]) -> C {
     let mut command = receive(Channel::Email, key, text);

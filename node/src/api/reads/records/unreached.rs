@@ -121,6 +121,9 @@ impl<'a> UnreachedFilter<'a> {
         // Contacts are compared by time, because a voicemail or a cut call may close after the
         // call that settles it.
         let own = (since, logged.index, logged.ordinal);
+        // Dismissing spam that claims a customer's address must not dismiss that customer.
+        let is_claim = |it: &ContactRecord| it.attributes.value("unverified").is_some();
+        let is_own_claim = matches!(&logged.record, Record::Contact(it) if is_claim(it));
         for name in names.all() {
             let mut others = 0;
             let is_settled = |later: &LoggedRecord| -> Result<bool, StorageError> {
@@ -133,6 +136,7 @@ impl<'a> UnreachedFilter<'a> {
                     ServiceStatus::Served(answered) => answered >= since,
                     ServiceStatus::Unserved(other_since) => {
                         (other_since, later.index, later.ordinal) > own
+                            && (is_own_claim || !is_claim(other))
                             && self.reachable_identifiers(other).is_some()
                             && supersedes(later, other)?
                     }
@@ -196,6 +200,12 @@ impl CustomerIdentifiers {
     }
 
     fn new(board: &Board, channel: Channel, attributes: &Attributes, names: Vec<String>) -> Self {
+        // The additional ids of these channels are for erasure: a visitor's unverified address, or
+        // the address of a web form that many customers share.
+        let names = match channel {
+            Channel::Email | Channel::Chat => record::customers(channel, attributes),
+            _ => names,
+        };
         let number = if channel == Channel::Outgoing { "to" } else { "from" };
         // A customer who was promised two callbacks may have left two numbers.
         let left = attributes.items(|name| name == number || name == "callback");
@@ -305,6 +315,53 @@ mod tests {
                 let is_expected = !(is_same && is_answered);
                 assert_eq!(is_unreached, is_expected, "{before:?}, {after:?}, {on_disk} on disk");
             }
+        }
+    }
+
+    #[test]
+    fn shared_or_claimed_address_settles_no_other_customer() {
+        const FORM: &str = "form@shop.test";
+        const OLENA: &str = "olena@x.test";
+        let written = |n: u64, channel, outcome, names: &[(&str, &str)], about: &str| {
+            let append = |all: Attributes, (name, value): &(&str, &str)| {
+                all.with_appended(name, value).unwrap()
+            };
+            ContactRecord {
+                channel,
+                outcome,
+                entered_queue: LogTime(1_000 * n),
+                answered: (outcome == Outcome::Handled).then_some(LogTime(1_000 * n)),
+                attributes: names.iter().fold(Attributes::default(), append),
+                about: Attributes::default().with_appended("customer", about).unwrap(),
+                ..contact(n)
+            }
+        };
+        let by_form = |n, outcome, from: &str| {
+            let names = [("from", from), ("sender", FORM), ("unverified", "true")];
+            written(n, Channel::Email, outcome, &names, FORM)
+        };
+        let form = by_form(1, Outcome::Removed, OLENA);
+        let direct = written(1, Channel::Email, Outcome::Removed, &[("from", OLENA)], OLENA);
+        let chat = written(2, Channel::Chat, Outcome::Handled, &[("customer", "web-1")], OLENA);
+        let board = Centre::new().board();
+        let cases = [
+            (&form, by_form(2, Outcome::Handled, "taras@x.test"), true),
+            (&form, by_form(2, Outcome::Removed, "taras@x.test"), true),
+            (&form, by_form(2, Outcome::Handled, OLENA), false),
+            (&form, by_form(2, Outcome::Removed, OLENA), false),
+            (&direct, by_form(2, Outcome::Removed, OLENA), true),
+            (&direct, chat, true),
+        ];
+        for (case, (first, later, is_listed)) in cases.into_iter().enumerate() {
+            let logged = (1..).zip([first, &later]).map(|(index, record)| {
+                let (timestamp, record) = (LogTime(1_000 * index), Box::new(record.clone()));
+                LoggedRecord { index, ordinal: 0, timestamp, record: Record::Contact(record) }
+            });
+            let recent: Vec<_> = logged.map(Arc::new).collect();
+            let (_dir, store) = store_of(&[]);
+            let unreached = UnreachedFilter::new(CustomerLookup::new(&store, &recent), &board);
+            let matches = unreached.matches(&recent[0], first, |_, _| Ok(true)).unwrap();
+            assert_eq!(matches, is_listed, "case {case}");
         }
     }
 
