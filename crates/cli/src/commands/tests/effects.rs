@@ -196,11 +196,10 @@ const LINES: &[(&str, Effect)] = &[
 ];
 
 /// Mutating commands without `--dry-run`. Monitoring, backups and test events change only the
-/// audit log, `snapshot inspect` previews a backup, and a secret is never shown.
-const WITHOUT_PLAN: [&str; 11] = [
+/// audit log, and `snapshot inspect` previews a backup.
+const WITHOUT_PLAN: [&str; 10] = [
     "snapshot key",
     "snapshot now",
-    "snapshot secret",
     "agent listen",
     "recording play",
     "snapshot save",
