@@ -336,6 +336,76 @@ export type AuditPage = {
   next_cursor: string | null
 }
 
+/** A problem as plain text, in the language of `Accept-Language`. The wording may change. */
+export type BackupAdvice = {
+  problem: string
+  remedy: string
+}
+
+/** The backups in one location. */
+export type BackupLocation = {
+  /** Why that check failed, in English. */
+  check_error: string | null
+  /** When the latest restore check ended. */
+  checked_ms: number | null
+  /** The number of backups. Null until the location has been reported. */
+  count: number | null
+  /** Why the latest attempt produced no backup, in English. */
+  error: string | null
+  /** Whether the newest backup lacks records that no node had. */
+  is_incomplete: boolean
+  /** Why that list is outdated, in English. */
+  list_error: string | null
+  /** When the list of erasures, objections and revocations was last written. */
+  list_ms: number | null
+  /** When the newest backup was taken. */
+  newest_ms: number | null
+  /** When the oldest backup was taken. */
+  oldest_ms: number | null
+  /** The result of the latest attempt: `ok`, `pending` (none has ended), `skipped` or `failed`. */
+  state: string
+  /** The bytes that the newest backup added. */
+  written_bytes: number | null
+}
+
+/** A reason why the backups may not restore the centre. */
+export type BackupProblem = {
+  /** Whether the problem has lasted long enough for an alarm. */
+  is_alarm: boolean
+  /** The kind of its alarm, such as `backup-old`. */
+  kind: string
+  /** A node's id or `off-site`. Null if the problem concerns the whole centre. */
+  subject: string | null
+  /** The text of its alarm, in English. */
+  text: string
+}
+
+/** The automatic backups, with a verdict. */
+export type BackupReport = {
+  /** In the order of `problems`. */
+  advice: BackupAdvice[]
+  /** The time at which this data was current. */
+  as_of?: string | null
+  /** The time by which today's backups will have been deleted. Null if no node takes backups. */
+  expire_by_ms: number | null
+  /** Whether the cluster's feature level has automatic backups. */
+  is_enabled: boolean
+  /** Whether a backup exists, and there are no `problems`. */
+  is_protected: boolean
+  /** The recovery key. Null until a node with the CA key has reported. */
+  key: RecoveryKeyStatus | null
+  /** Pass this to `/v1/events` as `since` to receive all later changes. Null if the data comes from a site in island mode. */
+  last_event_id?: string | null
+  /** When the newest backup in any location was taken. Null if there is none. */
+  newest_ms: number | null
+  /** The backups on each node's own disk. */
+  nodes: NodeBackups[]
+  /** The off-site destination. Null if there is none. */
+  off_site: OffSiteBackups | null
+  /** Empty if the backups protect the centre. */
+  problems: BackupProblem[]
+}
+
 /** The audio quality of one or more softphone calls. Packet loss is `lost` / `packets`. */
 export type CallQuality = {
   /** Mean jitter per packet, in ms. */
@@ -720,6 +790,14 @@ export type ColumnAccount = {
   position: number
 }
 
+/** A completed erasure. */
+export type CompletedErasure = {
+  /** When the automatic backups that hold the data will have expired. `null` if none is known. */
+  backups_expire_at: string | null
+  /** Always `true`. */
+  done: boolean
+}
+
 /** The change to one configuration object. */
 export type ConfigChange = {
   /** `added`, `changed` or `removed`. */
@@ -790,6 +868,7 @@ export type Configuration = {
   agents: ConfigObject[]
   /** The time at which this data was current. */
   as_of?: string | null
+  backups: ConfigObject[]
   breaks: ConfigObject[]
   calendars: ConfigObject[]
   channels: ConfigObject[]
@@ -1939,6 +2018,12 @@ export type DeliveryReport = {
   seq: number
 }
 
+/** The result of the off-site destination's connection test. */
+export type DestinationTest = {
+  /** Why the test failed, as plain text. Null if it passed. */
+  error: string | null
+}
+
 /** The handled contacts of one queue, agent or site that have one disposition. */
 export type DispositionCount = {
   contacts: number
@@ -2059,6 +2144,8 @@ export type ErasureList = {
 
 /** The data that an erasure would remove. */
 export type ErasurePlan = {
+  /** When the automatic backups that hold the data will have expired. `null` if none is known. */
+  backups_expire_at: string | null
   /** Number of closed contacts. */
   contacts: number
   /** Number of live chats, e-mails and messenger conversations, which the erasure ends at once. */
@@ -2643,6 +2730,14 @@ export type JoinCommand = {
   host: string | null
 }
 
+/** A confirmation that a copy of the recovery key is kept outside the cluster. */
+export type KeyConfirmation = {
+  /** The fingerprint of the key that is kept. */
+  fingerprint: string
+  /** The reason for a change, which the audit log records: 1 to 200 bytes. */
+  reason?: string | null
+}
+
 /** An API key to revoke. */
 export type KeyRevocation = {
   id: string
@@ -2873,6 +2968,15 @@ export type NewApiKey = {
   revision?: string | null
 }
 
+/** The off-site destination's secret access key, which no request returns. */
+export type NewBackupSecret = {
+  /** The reason for a change, which the audit log records: 1 to 200 bytes. */
+  reason: string
+  /** The destination's revision, so that the secret goes only to the storage that the user has seen. */
+  revision: number
+  secret: string
+}
+
 /** A request to call a customer. */
 export type NewCallback = {
   /** The earliest time, within the queue's opening hours. By default, as soon as possible. */
@@ -3062,6 +3166,22 @@ export type NewWebhook = {
   url: string
 }
 
+/** The backups on a node's own disk. */
+export type NodeBackups = {
+  /** The backups. */
+  backups: BackupLocation
+  /** The backups' directory. Null until the node has reported. */
+  directory: string | null
+  /** Whether the node has the recovery key. Other nodes mirror a voter's backups. */
+  has_key: boolean
+  /** Whether the site is down or the node is being retired, so that no backup is expected. */
+  is_inactive: boolean
+  /** The node's id. */
+  node: number
+  /** The node's site. */
+  site: string
+}
+
 /** A summary of answers to the NPS question. */
 export type NpsResult = {
   /** Answers of 0 to 6. */
@@ -3076,6 +3196,30 @@ export type NpsResult = {
   responses: number
   /** The percentage of promoters minus that of detractors; null without responses. */
   score: number | null
+}
+
+/** The off-site destination and its backups. */
+export type OffSiteBackups = {
+  /** Null for a directory, and with workload identity. */
+  access_key_id: string | null
+  /** The backups. */
+  backups: BackupLocation
+  /** An absolute directory, or `s3://BUCKET[/PREFIX]`. */
+  destination: string
+  /** The URL of storage other than AWS. */
+  endpoint: string | null
+  /** Whether the secret access key is stored. */
+  has_secret: boolean
+  /** The retention. */
+  keep_ms: number
+  /** Whether the backups include recordings. */
+  recordings: boolean
+  /** The bucket's region. */
+  region: string | null
+  /** The revision to send with an edit or a secret. */
+  revision: number
+  /** The node that uploads. Null until one has been chosen. */
+  uploader: number | null
 }
 
 /** An offer of a contact to an agent. */
@@ -3531,6 +3675,25 @@ export type RecordingPause = {
   start_ms: number
 }
 
+/** The key that decrypts the backups. */
+export type RecoveryKey = {
+  /** Identifies the key without revealing it. */
+  fingerprint: string
+  key: string
+}
+
+/** The recovery key's fingerprint and confirmation. */
+export type RecoveryKeyStatus = {
+  /** That administrator. */
+  confirmed_by: string | null
+  /** When the copy was confirmed. */
+  confirmed_ms: number | null
+  /** Identifies the key without revealing it. */
+  fingerprint: string
+  /** Whether an administrator has confirmed keeping a copy outside the cluster. */
+  is_confirmed: boolean
+}
+
 /** A created or updated webhook. */
 export type Registered = {
   /** Revision number, incremented on every change. */
@@ -3642,6 +3805,8 @@ export type RequestedCallback = {
 export type ResilienceReport = {
   /** The time at which this data was current. */
   as_of?: string | null
+  /** The problems of the backups, which the loss of all sites would expose. */
+  backup_weaknesses: BackupProblem[]
   /** Ordered by kind, and then by site or node. */
   failures: FailureAssessment[]
   /** The period from now that `service_level` covers. Null if nothing was predicted. */
@@ -3663,6 +3828,8 @@ export type ResilienceReport = {
 
 /** The matrix as plain text, in the language of `Accept-Language`. The wording may change. */
 export type ResilienceText = {
+  /** In the order of the matrix's `backup_weaknesses`. */
+  backup_weaknesses: WeaknessText[]
   /** In the order of the matrix's `failures`. */
   failures: FailureText[]
   /** The verdict on the centre, which counts only single failures. */

@@ -26,7 +26,9 @@ const NAMED = new Set(
   agent-set-pin agent-clear-pin correct-pin incorrect-pin
   channel-put channel-delete channel-set-secret gateway-enrol
   score-card-put score-card-delete quality-policy-put quality-policy-delete review-open review-score
-  review-dispute review-resolve review-close recording-abandon recording-download recording-transcript recording-search`.split(/\s+/),
+  review-dispute review-resolve review-close recording-abandon recording-download recording-transcript recording-search`.split(
+    /\s+/,
+  ),
 )
 
 /** @param {string} command A command's name, such as `agent put`. */
