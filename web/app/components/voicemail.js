@@ -1,9 +1,14 @@
 /** Plays a closed contact's voicemail. */
+import {ApiError} from '../core/api.js'
 import {h} from '../core/dom.js'
 import {t} from '../core/i18n.js'
+import {hasRole} from '../core/store.js'
 import {download} from '../core/transfer.js'
 import {openDialog} from './dialog.js'
-import {errorState, loadingState} from './widgets.js'
+import {emptyState, errorState, loadingState} from './widgets.js'
+
+/** Returns whether playback failed for lack of the `listener` role, which even administrators need. @param {unknown} error */
+export const needsListenerRole = error => error instanceof ApiError && error.status === 403 && !hasRole('listener')
 
 /** Opens a dialog that downloads and plays the audio. @param {string} contact @param {string} subtitle */
 export async function openVoicemail(contact, subtitle) {
@@ -18,7 +23,11 @@ export async function openVoicemail(contact, subtitle) {
       audio.src = URL.createObjectURL(file)
       body.replaceChildren(audio)
     } catch (error) {
-      body.replaceChildren(errorState(error, load))
+      body.replaceChildren(
+        needsListenerRole(error)
+          ? emptyState({icon: 'lock', title: t('access-denied'), detail: t('access-needs-listener')})
+          : errorState(error, load),
+      )
     }
   }
   load()

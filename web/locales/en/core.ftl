@@ -32,6 +32,7 @@ account-role-viewer = Viewer
 account-role-agent = Agent
 access-denied = No access
 access-denied-detail = Your roles do not include this page. An administrator can change them.
+access-needs-listener = Playing recordings requires the Listener role. An administrator can grant it.
 
 shortcuts-title = Keyboard shortcuts
 shortcuts-show = Show keyboard shortcuts

@@ -72,7 +72,6 @@ quality-content-missing = Not available
 quality-content-missing-detail = The cluster has no recording or messages of this agent’s part of the contact.
 quality-removed = The contact was erased or has expired
 quality-removed-detail = Its content and the comments were deleted. Scores remain.
-quality-needs-listener = Playing recordings requires the Listener role. An administrator can grant it.
 
 # Comments
 quality-comments = Comments

@@ -32,6 +32,7 @@ account-role-viewer = Наблюдатель
 account-role-agent = Оператор
 access-denied = Нет доступа
 access-denied-detail = Ваши роли не дают доступа к этой странице. Изменить их может администратор.
+access-needs-listener = Нужна роль «Прослушивание записей». Её может выдать администратор.
 
 shortcuts-title = Горячие клавиши
 shortcuts-show = Показать горячие клавиши

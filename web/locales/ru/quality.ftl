@@ -72,7 +72,6 @@ quality-content-missing = Недоступно
 quality-content-missing-detail = В кластере нет записи или сообщений этого оператора в этом обращении.
 quality-removed = Обращение стёрто, или истёк срок хранения
 quality-removed-detail = Его содержимое и комментарии удалены. Баллы сохранены.
-quality-needs-listener = Нужна роль «Прослушивание записей». Её может выдать администратор.
 
 # Comments
 quality-comments = Комментарии

@@ -32,6 +32,7 @@ account-role-viewer = Спостерігач
 account-role-agent = Оператор
 access-denied = Немає доступу
 access-denied-detail = Ваші ролі не дають доступу до цієї сторінки. Змінити їх може адміністратор.
+access-needs-listener = Потрібна роль «Прослуховування записів». Її може надати адміністратор.
 
 shortcuts-title = Гарячі клавіші
 shortcuts-show = Показати гарячі клавіші

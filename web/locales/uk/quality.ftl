@@ -72,7 +72,6 @@ quality-content-missing = Недоступно
 quality-content-missing-detail = У кластері немає запису чи повідомлень цього оператора в цьому зверненні.
 quality-removed = Звернення стерто, або минув строк зберігання
 quality-removed-detail = Його вміст і коментарі видалено. Бали збережено.
-quality-needs-listener = Потрібна роль «Прослуховування записів». Її може надати адміністратор.
 
 # Comments
 quality-comments = Коментарі

@@ -7,6 +7,7 @@ import {changeRows} from '../../app/screens/admin/config/fields.js'
 import {merge} from '../../app/screens/admin/config/merge.js'
 import {suggestId} from '../../app/screens/admin/config/model.js'
 import {parseHours, summariseWeek} from '../../app/screens/admin/config/values.js'
+import {primaryThreshold} from '../../app/screens/admin/queues/thresholds.js'
 
 test('a merge keeps the changes of both users', () => {
   const base = {name: 'A', holidays: ['1', '2'], weekly: {mon: ['a'], tue: ['a']}, key: '1'}
@@ -50,4 +51,22 @@ test('ids are transliterated from names', () => {
   assert.equal(suggestId(' Відділ продажів №2 '), 'viddil-prodazhiv-no2')
   assert.equal(suggestId('Zoë O’Neil'), 'zoe-oneil')
   assert.equal(suggestId('電話'), '')
+})
+
+test('changed thresholds are described by channel', () => {
+  const [{label, after}] = changeRows('queue', [{field: 'thresholds', after: '{ email = "8h", message = "90m" }'}])
+  assert.equal(label, 'Service-level thresholds by channel')
+  assert.match(after, /^E-mail: 8\shr?s?; Messaging: 90\smins?$/)
+})
+
+test('a queue is listed with the threshold of its primary channel', () => {
+  for (const [channels, within, thresholds, expected] of [
+    [['email', 'voice'], '20s', {email: '8h'}, '20s'],
+    [['email', 'chat'], '20s', undefined, '20s'],
+    [['email', 'message'], '20s', undefined, '4h'],
+    [['email'], '20s', undefined, '24h'],
+    [['email'], '1h', undefined, '1h'],
+    [['email'], '1h', {email: '8h'}, '8h'],
+  ])
+    assert.equal(primaryThreshold({channels, target: {within}, thresholds}), expected, String(channels))
 })

@@ -1,12 +1,16 @@
 import './environment.js'
 import assert from 'node:assert/strict'
 import {test} from 'node:test'
+import {needsListenerRole} from '../../app/components/voicemail.js'
+import {ApiError} from '../../app/core/api.js'
 import {setTimeZone} from '../../app/core/format.js'
-import {amend} from '../../app/screens/contacts/contact.js'
+import {store} from '../../app/core/store.js'
+import {amend, describeOutcome} from '../../app/screens/contacts/contact.js'
 import {contactsCsv} from '../../app/screens/contacts/csv.js'
 import {Search} from '../../app/screens/contacts/search.js'
 import {dialUrl, writeUrl} from '../../app/screens/contacts/unserved.js'
 import {Directory} from '../../app/screens/reports/directory.js'
+import {Refusal} from '../../link.js'
 
 process.env.TZ = 'Pacific/Kiritimati'
 setTimeZone('Europe/Kyiv')
@@ -135,4 +139,17 @@ test('the list to call back covers all days', () => {
   const {period} = new Search(new URLSearchParams('call_back=true&time=today'), directory, ARRIVED)
   assert.equal(Date.parse(period.from), 0)
   assert.ok(Date.parse(period.to) > ARRIVED)
+})
+
+test('a completed voicemail is not described as handled', () => {
+  assert.equal(describeOutcome(CONTACT), 'Handled')
+  assert.equal(describeOutcome({...CONTACT, channel: 'message', attributes: {voicemail: '3'}}), 'Voicemail')
+})
+
+test('a denied voicemail is explained by the missing role', () => {
+  const failure = status => new ApiError(new Refusal({status, code: 'denied'}))
+  store.set({user: {roles: ['admin', 'supervisor']}})
+  assert.deepEqual([failure(403), failure(503)].map(needsListenerRole), [true, false])
+  store.set({user: {roles: ['listener']}})
+  assert.equal(needsListenerRole(failure(403)), false)
 })

@@ -5,7 +5,13 @@ import {beforeEach, test} from 'node:test'
 import {splitLinks, splitMatches, splitQuote} from '../../app/components/transcript-text.js'
 import {clearDrafts, Draft, expireDrafts, expireReviewDrafts, removeClosedDrafts} from '../../app/core/drafts.js'
 import {Outbox} from '../../app/screens/agent/conversation/outbox.js'
-import {fillNames, findNumber, matchReplies, shortcutAt} from '../../app/screens/agent/conversation/text.js'
+import {
+  fillNames,
+  findNumber,
+  matchReplies,
+  previewText,
+  shortcutAt,
+} from '../../app/screens/agent/conversation/text.js'
 import {ReviewDraft} from '../../app/screens/quality/review/draft.js'
 import {Refusal} from '../../link.js'
 import {kept, settle} from '../browser.js'
@@ -162,4 +168,10 @@ test('review drafts expire independently of replies, and sign-out removes them',
   review.save()
   clearDrafts()
   assert.equal(kept.size, 0)
+})
+
+test('a chat is previewed by its last message, even after an e-mailed reply', () => {
+  const messages = [{text: 'Today', subject: 'Re: shop.example'}, {text: 'Which carrier?'}]
+  assert.equal(previewText('chat', messages), 'Which carrier?')
+  assert.equal(previewText('email', messages), 'Re: shop.example')
 })

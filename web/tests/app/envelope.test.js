@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import {test} from 'node:test'
 import {
+  changedCustomerEnvelope,
   defaultEnvelope,
   envelopeDefect,
   forwardableMails,
@@ -39,6 +40,8 @@ test('a changed customer gets the subject without the forward’s prefix', () =>
   const notice = {contact: 'c1', seq: 2, mail: {reply_to: 'n@z.test', reply_all_cc: [], default_parent: true}}
   const {to, subject} = defaultEnvelope('reply', [{...mail, subject: 'FW: Lamp'}, notice], '')
   assert.deepEqual([to, subject], ['n@z.test', 'Re: Lamp'])
+  const beforeNotice = changedCustomerEnvelope([{...mail, subject: 'FW: Lamp'}], 'n@z.test')
+  assert.deepEqual(beforeNotice, {mode: 'reply', to: 'n@z.test', cc: '', subject: 'Re: Lamp', parent: undefined})
 })
 
 test('a forward proposes only the received mails of the customer', () => {

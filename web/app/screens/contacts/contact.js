@@ -23,6 +23,15 @@ export const channelIcon = channel => CHANNEL_ICONS[channel] ?? 'chat'
 export const channelName = channel =>
   hasMessage(`reports-channel-${channel}`) ? t(`reports-channel-${channel}`) : channel
 
+/** @param {ContactRecord} contact */
+export const isVoicemail = ({channel, attributes}) => channel === 'message' && Boolean(attributes.voicemail)
+
+/** Describes how a contact ended. A completed voicemail is not "handled": its caller may await a call. @param {ListedContact} contact */
+export function describeOutcome(contact) {
+  if (contact.outcome === 'handled' && isVoicemail(contact)) return t('voicemail-title')
+  return describeCode('outcome', contact.attributes.left_flow ? 'left-flow' : contact.outcome)
+}
+
 /** Returns the customer's number or address. @param {ContactRecord} contact */
 export const addressOf = ({channel, attributes: {from, to, callback}}) =>
   (channel === 'outgoing' ? to : callback || from) ?? ''

@@ -4,7 +4,7 @@ import {badge} from '../../components/widgets.js'
 import {h, icon} from '../../core/dom.js'
 import {formatDuration, formatInstant, formatPhone} from '../../core/format.js'
 import {t} from '../../core/i18n.js'
-import {addressOf, channelIcon, channelName, customerName, describeCode, waitOf} from './contact.js'
+import {addressOf, channelIcon, channelName, customerName, describeOutcome, waitOf} from './contact.js'
 
 /**
  * @typedef {import('./contact.js').ListedContact} ListedContact
@@ -22,8 +22,8 @@ export function contactTable({directory, onOpen, isOpen, actions}) {
   const queue = (/** @type {ListedContact} */ contact) => directory.name('queue', contact.queue)
   const agent = (/** @type {ListedContact} */ contact) => directory.name('agent', contact.agent)
   const talk = (/** @type {ListedContact} */ contact) => (contact.answered_ms ? contact.talk_ms : null)
-  const result = (/** @type {ListedContact} */ {disposition, outcome, attributes}) =>
-    directory.name('disposition', disposition) || describeCode('outcome', attributes.left_flow ? 'left-flow' : outcome)
+  const result = (/** @type {ListedContact} */ contact) =>
+    directory.name('disposition', contact.disposition) || describeOutcome(contact)
   const tone = (/** @type {ListedContact} */ {answered_ms, resolved}) =>
     answered_ms ? (resolved ? 'good' : 'neutral') : 'warn'
   const customer = (/** @type {ListedContact} */ contact) => {

@@ -6,7 +6,7 @@ import {banner, button} from '../../components/widgets.js'
 import {change} from '../../core/api.js'
 import {formatPhone, isolate, joinParts} from '../../core/format.js'
 import {t} from '../../core/i18n.js'
-import {addressOf, customerName} from './contact.js'
+import {addressOf, customerName, isVoicemail} from './contact.js'
 
 /**
  * @typedef {import('./contact.js').ListedContact} ListedContact
@@ -44,8 +44,7 @@ export function reachButton(contact, directory) {
 
 /** Returns the button that plays the contact's voicemail, if it is one. @param {ListedContact} contact */
 export const playButton = contact =>
-  contact.channel === 'message' &&
-  Boolean(contact.attributes.voicemail) &&
+  isVoicemail(contact) &&
   button(t('voicemail-play'), {
     icon: 'voicemail',
     iconOnly: true,

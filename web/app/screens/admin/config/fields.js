@@ -62,6 +62,7 @@ export function languageName(code) {
 /** @param {string} field @param {Config} [config] */
 function labelOf(field, config) {
   if (field === 'keys') return t('config-exit-keys')
+  if (field === 'thresholds') return t('config-thresholds')
   if (LABELLED.has(field)) return t(`config-field-${field.replace(/[._]/g, '-')}`)
   const [, table, key] = /^(?:step 1\.)?([a-z_]+)\.(.+)$/.exec(field) ?? []
   switch (table) {
@@ -135,6 +136,10 @@ function describeValue(field, toml, config) {
     case 'keys':
       return [...toml.matchAll(/([\d*#])"? = \{ (\w+) = "(.*?)"/g)]
         .map(([, key, kind, id]) => `${key}: ${describeTreatment({[kind]: id}, config)}`)
+        .join('; ')
+    case 'thresholds':
+      return [...toml.matchAll(/(\w+) = "(.*?)"/g)]
+        .map(([, channel, time]) => `${t(`config-channel-${channel}`)}: ${formatDurationText(time)}`)
         .join('; ')
     case 'phone':
       return toml.replace(

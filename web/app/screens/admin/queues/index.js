@@ -9,6 +9,7 @@ import {mountObjectLists} from '../config/object-list.js'
 import {formatDurationText} from '../config/values.js'
 import {loadPrompts} from '../prompts/api.js'
 import {queueForm} from './form.js'
+import {primaryThreshold, THRESHOLDS_LEVEL} from './thresholds.js'
 
 /** @type {import('../config/object-list.js').KindView['columns']} */
 function columns(config) {
@@ -34,7 +35,10 @@ function columns(config) {
     {
       id: 'target',
       label: t('config-field-target-percent'),
-      cell: ({target}) => t('config-target', {percent: target.percent, time: formatDurationText(target.within)}),
+      cell(entry) {
+        const within = config.feature_level >= THRESHOLDS_LEVEL ? primaryThreshold(entry) : entry.target.within
+        return t('config-target', {percent: entry.target.percent, time: formatDurationText(within)})
+      },
     },
     {
       id: 'strategy',

@@ -12,6 +12,21 @@ const HOUR_MS = 3_600_000
 const UNITS = Object.entries({chat: 1000, message: HOUR_MS, email: HOUR_MS})
 const DURATION_MAX_MS = 400 * 24 * HOUR_MS
 
+const DEFAULT_CALL_THRESHOLD_MS = 20_000
+/** @type {Record<string, string>} */
+const DEFERRED_DEFAULTS = {message: '4h', email: '24h'}
+
+/**
+ * Returns the threshold of a queue's primary channel, by the rules of `acd`'s `Queue::target`.
+ * @param {Record<string, any>} queue The queue's entry in `centre.toml`.
+ * @returns {string}
+ */
+export function primaryThreshold({channels, target: {within}, thresholds}) {
+  const primary = ['voice', 'callback', 'chat', 'message', 'email'].find(it => channels.includes(it)) ?? 'voice'
+  const isDefault = durationMs(within) === DEFAULT_CALL_THRESHOLD_MS
+  return thresholds?.[primary] ?? (isDefault ? DEFERRED_DEFAULTS[primary] : undefined) ?? within
+}
+
 /** @param {Record<string, string | undefined>} [thresholds] */
 export function thresholdsSection(thresholds = {}) {
   const fields = UNITS.map(([channel, unit]) => {

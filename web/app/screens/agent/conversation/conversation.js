@@ -20,7 +20,7 @@ import {customerMails} from './envelope.js'
 import {openKeptDraft, writtenBoxes} from './kept-draft.js'
 import {openParkDialog} from './park.js'
 import {ConversationState} from './state.js'
-import {findNumber} from './text.js'
+import {findNumber, previewText} from './text.js'
 
 /** A message counts as read after this time on the screen. Until then, the cluster keeps the conversation open. */
 const READ_AFTER_MS = 1_000
@@ -224,11 +224,8 @@ export class Conversation {
     if (typingMs) return {text: t('conversation-typing')}
     if (text && !this.unreadCount && this.workspace.selected !== this.interaction)
       return {text: t('conversation-draft', {text})}
-    const subject = transcript.find(({subject}) => subject)?.subject
-    return {
-      text:
-        subject || last?.text || last?.attachments[0]?.name || t(status.last_seq ? 'agent-loading' : 'inbox-new-mail'),
-    }
+    const preview = previewText(this.interaction.contact.channel, transcript)
+    return {text: preview || t(status.last_seq ? 'agent-loading' : 'inbox-new-mail')}
   }
 
   /** Returns the line below the last message: why the conversation has ended, or how a reply reaches the customer. */
@@ -246,7 +243,7 @@ export class Conversation {
   #noticeContent() {
     const {error} = this.state
     const action = this.#reassignedBy && this.#draftAction
-    if (action) return button(action.label, {small: true, onclick: action.run})
+    if (action) return h('div', {class: 'row'}, button(action.label, {small: true, onclick: action.run}))
     if (error)
       return h(
         'p',

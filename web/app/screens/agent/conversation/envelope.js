@@ -67,6 +67,14 @@ export function defaultEnvelope(mode, messages, customer, chosen) {
   return {mode, to: parent?.mail?.reply_to ?? customer, cc: cc.join(', '), subject, parent: parent && mailKey(parent)}
 }
 
+/** Proposes the first reply to a changed customer, which answers none of the mails. @param {readonly Message[]} messages @param {string} customer */
+export const changedCustomerEnvelope = (messages, customer) =>
+  defaultEnvelope(
+    'reply',
+    messages.map(message => ({...message, mail: undefined})),
+    customer,
+  )
+
 /** Returns whether a mail with this envelope reaches `address`. @param {Envelope} envelope @param {string} address */
 export const isRecipient = ({to, cc}, address) =>
   parseAddresses(`${to},${cc}`.toLowerCase()).includes(address.toLowerCase())

@@ -6,7 +6,7 @@ import {change} from '../../../core/api.js'
 import {h} from '../../../core/dom.js'
 import {formatDateTime} from '../../../core/format.js'
 import {t} from '../../../core/i18n.js'
-import {forwardableMails, forwardedAuthor, mailKey} from './envelope.js'
+import {changedCustomerEnvelope, forwardableMails, forwardedAuthor, mailKey} from './envelope.js'
 
 /** @typedef {import('../../../components/transcript.js').Message} Message */
 /** @typedef {import('./composer.js').Composer} Composer */
@@ -27,9 +27,9 @@ function changeCustomer({state}, message) {
       const address = String(new FormData(form).get('address'))
       const {contact} = state.status
       await change('POST', '/v1/conversations/actions', {action: 'change-customer', contact, email: address})
-      // The notice of the change may not have loaded yet, and a draft must not keep the colleague's address.
+      // The notice of the change may not have loaded yet, and a draft must not keep the colleague's address or subject.
       state.chooseMail('reply')
-      state.editEnvelope({to: address.trim(), cc: ''})
+      state.editEnvelope(changedCustomerEnvelope(state.transcript, address.trim()))
     },
   })
 }

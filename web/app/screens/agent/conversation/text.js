@@ -30,3 +30,14 @@ export function findNumber(messages) {
   const texts = messages.filter(({author}) => author === 'customer').map(({text}) => text.replace(/^>.*/gm, ''))
   return parseNumber(texts.join('\n').match(PHONE_NUMBER)?.at(-1) ?? '')
 }
+
+/**
+ * Returns the text that stands for a conversation in a list: its subject, or else its last message.
+ * @param {string} channel A chat has no subject, although its e-mailed replies have one.
+ * @param {readonly import('../../../components/transcript.js').Message[]} messages
+ */
+export function previewText(channel, messages) {
+  const subject = channel !== 'chat' && messages.find(({subject}) => subject)?.subject
+  const last = messages.at(-1)
+  return subject || last?.text || last?.attachments[0]?.name
+}

@@ -59,7 +59,7 @@ export class ContactPane {
     const {directory, signal, user} = this.view
     const {contact, agent} = this.review
     if (!hasRole('listener') && agent !== user.person) {
-      return emptyState({icon: 'lock', title: t('access-denied'), detail: t('quality-needs-listener')})
+      return emptyState({icon: 'lock', title: t('access-denied'), detail: t('access-needs-listener')})
     }
     const {recordings, unreachable_sites} = await listParts(contact)
     const parts = recordings.filter(part => part.agent === agent)
