@@ -226,7 +226,9 @@ export class Transcript {
     const {customer, highlight, typing, event, notice, onEdit, actions} = options
     this.#start.hidden = !notice
     setText(this.#start, notice || '')
-    const shared = [customer, highlight, Boolean(onEdit), Boolean(actions), timeZone(), dayOf(Date.now())]
+    // The first mail has actions of its own, and a thread's earlier messages can load last.
+    const first = messages[0] && keyOf(messages[0])
+    const shared = [customer, highlight, Boolean(onEdit), Boolean(actions), first, timeZone(), dayOf(Date.now())]
     /** @param {Message} message */
     const create = ({author}) =>
       h('li', {class: ['message', author === 'agent' && 'message--own', author === 'system' && 'message--system']})
