@@ -303,7 +303,7 @@ fn backup_errors() -> Vec<Explanation> {
         BackupError::Sealed { given: false },
         BackupError::Sealed { given: true },
         BackupError::Encrypted,
-        BackupError::Admin { what: "no principal has the admin role in this cluster".into() },
+        BackupError::Admin { what: tr!("restore-not-an-admin", named = "olena") },
     ];
     errors.iter().map(Explain::explain).collect()
 }

@@ -28,6 +28,7 @@ fn site_is_rebuilt_once_from_its_backup_and_key() {
     let process = old.start(&[&old.ports()[..], &["--site", "kyiv"]].concat());
     assert!(process.log().contains("snapshot key"), "the key is unconfirmed");
     SiteAdmin::accept_invitation(&old.web, &process);
+    let recovery_key = old.run("snapshot key");
     old.run("snapshot key --confirm");
     process.stop();
     let edited = fs::read_to_string(old.path("gateway.toml")).unwrap() + EDIT;
@@ -39,7 +40,7 @@ fn site_is_rebuilt_once_from_its_backup_and_key() {
 
     let [key, wrong_key] =
         ["key", "wrong"].map(|name| new.home.path().join(name).display().to_string());
-    fs::write(&key, old.run("snapshot key")).unwrap();
+    fs::write(&key, &recovery_key).unwrap();
     fs::write(&wrong_key, "not the recovery key").unwrap();
     let source = old.path("").display().to_string();
     let restore = ["--restore", &source, "--passphrase-file", &key];
@@ -67,7 +68,6 @@ fn site_is_rebuilt_once_from_its_backup_and_key() {
     wait_until("the node's exit", || TcpStream::connect(&new.node).is_err());
 
     // The option stays in a service's configuration, and the key's file is gone.
-    let kept_key = fs::read_to_string(&key).unwrap();
     fs::remove_file(&key).unwrap();
     let process = new.start(&restore);
     assert!(process.log().contains("Ignoring --restore") && !process.log().contains("are held"));
@@ -75,7 +75,7 @@ fn site_is_rebuilt_once_from_its_backup_and_key() {
     process.stop();
 
     // The old machine restores its own backups over a damaged node.
-    fs::write(&key, kept_key).unwrap();
+    fs::write(&key, recovery_key).unwrap();
     fs::write(old.path("node/marker"), "damaged").unwrap();
     let process = old.start(&restore);
     assert!(process.log().contains("before-recovery-"));

@@ -559,7 +559,6 @@ restore-ca-passphrase-remedy = передайте парольную фразу 
 restore-encrypted-cause = она зашифрована парольной фразой
 restore-erasure-list-other-cluster = список стёртых клиентов — другого кластера
 restore-log-position-exhausted = позиция копии в журнале имеет максимально возможное значение
-restore-no-admin = в этом кластере ни у кого нет роли admin
 restore-no-admin-remedy = укажите администратора того кластера: --admin NAME
 restore-no-cluster-id = в копии нет идентификатора кластера
 restore-not-empty-cause = каталог не пуст и может содержать единственную копию данных узла

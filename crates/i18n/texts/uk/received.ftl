@@ -559,7 +559,6 @@ restore-ca-passphrase-remedy = передайте парольну фразу ч
 restore-encrypted-cause = її зашифровано парольною фразою
 restore-erasure-list-other-cluster = список стертих клієнтів — іншого кластера
 restore-log-position-exhausted = позиція копії в журналі має максимально можливе значення
-restore-no-admin = у цьому кластері ніхто не має ролі admin
 restore-no-admin-remedy = вкажіть адміністратора того кластера: --admin NAME
 restore-no-cluster-id = у копії немає ідентифікатора кластера
 restore-not-empty-cause = каталог не порожній і може містити єдину копію даних вузла

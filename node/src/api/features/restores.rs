@@ -87,11 +87,17 @@ impl<RT: AsyncRuntime> Restores for RestoresService<RT> {
         let mut file_key = None;
         if with_file_key && node.state().view().centre().version() >= acd::level::AUTOMATIC_BACKUPS
         {
-            let recovery_key = load_ca::<RT>(&self.0.secret_store).await?.recovery_key();
-            let passphrase = recovery_key.to_string();
-            let iterations = backup::passphrase::iterations(&passphrase);
-            let derived = proto::encrypted::new_file_key(passphrase.as_bytes(), iterations);
-            file_key = Some(derived.map_err(errors::internal)?);
+            match load_ca::<RT>(&self.0.secret_store).await {
+                Ok(ca) => {
+                    let passphrase = ca.recovery_key().to_string();
+                    let iterations = backup::passphrase::iterations(&passphrase);
+                    let derived = proto::encrypted::new_file_key(passphrase.as_bytes(), iterations);
+                    file_key = Some(derived.map_err(errors::internal)?);
+                }
+                // A cluster whose CA key is offline has no recovery key, and still needs its list.
+                Err(_) if node.state().view().centre().recovery_key().is_none() => {}
+                Err(status) => return Err(status),
+            }
         }
         Ok(Response::new(api::ExportSafeguardsResponse {
             file_key,
