@@ -8,9 +8,15 @@ import {applyGrades, startingPlacement} from '../../app/screens/dashboard/action
 import {cached} from '../../app/screens/dashboard/actions/preview.js'
 import {eligibleQueues} from '../../app/screens/dashboard/actions/waiting-contact.js'
 import {postMortem} from '../../app/screens/dashboard/incidents/post-mortem.js'
+import {describeCaller} from '../../app/screens/dashboard/rescue.js'
 import {toChange} from '../../app/screens/dashboard/workforce/scenario.js'
 
 const centre = {queues: [{queue: 'billing', name: 'Billing'}], sites: [{site: 'lviv', name: 'Lviv'}], agents: []}
+
+test('the rescue dialog names a caller’s number and queue', () => {
+  const caller = {contact: 'c-1', queue: 'billing', attributes: {to: '+380446000001'}}
+  assert.match(describeCaller(centre, caller), /\+380\s44\s600\s00\s01.*Billing/)
+})
 
 test('an end time is on the centre’s clock, tomorrow if it has passed, also across a clock change', () => {
   setTimeZone('Europe/Kyiv')

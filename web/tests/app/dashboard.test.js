@@ -13,6 +13,7 @@ import {
   keyFigures,
   withEarlierContacts,
 } from '../../app/screens/dashboard/overview/figures.js'
+import {omittedCallersNote} from '../../app/screens/dashboard/overview/kpis.js'
 import {filterOf, selectBy} from '../../app/screens/dashboard/overview/selection.js'
 import {queueStatus} from '../../app/screens/dashboard/queue-status.js'
 import {translateFragment} from '../../app/screens/dashboard/released-links.js'
@@ -27,6 +28,7 @@ const queue = changes => ({
   channels: ['voice'],
   open: true,
   waiting: 0,
+  stranded: 0,
   unserved: 0,
   longest_wait_ms: null,
   target: {percent: 80, within_ms: 20_000},
@@ -72,6 +74,13 @@ test('a crowd behind one busy agent is critical despite a good service level', (
 
 test('an empty queue is not red for its past', () => {
   assert.equal(queueStatus(queue({judged_by: {service_level: 0.2}})).tone, 'neutral')
+})
+
+test('stranded callers and a lost site’s callers are not shown as nobody', () => {
+  assert.equal(omittedCallersNote([queue()], [{id: 'site-lost:lviv'}]), null)
+  assert.equal(omittedCallersNote([queue()], [{id: 'callers-interrupted:lviv'}]), 'Excludes a lost site')
+  assert.equal(omittedCallersNote([queue({stranded: 2}), queue({stranded: 1})], []), 'Disconnected: 3')
+  assert.equal(queueStatus(queue({stranded: 2})).id, 'at-risk')
 })
 
 test('e-mails may pile up within their target', () => {

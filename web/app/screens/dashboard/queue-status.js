@@ -45,6 +45,7 @@ export const mostUrgent = ({most_urgent, longest_wait_ms, target}) =>
 function rate(queue) {
   if (queue.unserved) return 'unserved'
   if (!queue.waiting) {
+    if (queue.stranded) return 'at-risk'
     if (!queue.open) return 'closed'
     return isBelowTarget(queue) ? 'recovering' : 'on-target'
   }
@@ -53,7 +54,7 @@ function rate(queue) {
   const isLate = thresholds > 1
   const isCrowded = backlog(queue) >= 1
   if (thresholds >= CRITICAL_THRESHOLDS || (isLate && isCrowded)) return 'critical'
-  return isLate || isCrowded || isBelowTarget(queue) ? 'at-risk' : 'on-target'
+  return isLate || isCrowded || queue.stranded || isBelowTarget(queue) ? 'at-risk' : 'on-target'
 }
 
 /** Returns a queue's status. A lower `rank` is more urgent. @param {Queue} queue */

@@ -6,6 +6,8 @@ import {change, get} from '../../core/api.js'
 import {h} from '../../core/dom.js'
 import {isolate, joinParts} from '../../core/format.js'
 import {t} from '../../core/i18n.js'
+import {customerLabel} from './actions/waiting-contact.js'
+import {queueName, siteName} from './centre.js'
 
 /** @typedef {import('../../api-types.js').Contact} Contact */
 
@@ -33,16 +35,18 @@ async function listCallers(site) {
   return callers
 }
 
+/** @param {import('./centre.js').Centre} centre @param {Contact} caller */
+export const describeCaller = (centre, {contact, attributes, queue}) =>
+  joinParts([customerLabel({contact, attributes: attributes ?? {}}), queue && queueName(centre, queue)])
+
 /** @param {import('./index.js').ActionContext} context @param {string} site */
-export async function openRescue({user, signal}, site) {
+export async function openRescue({live, user, signal}, site) {
   const callers = await listCallers(site)
-  const rows = callers.map(({contact, attributes, queue}) =>
-    h('li', null, joinParts([isolate(attributes?.from ?? contact), queue])),
-  )
+  const rows = callers.map(caller => h('li', null, describeCaller(live.current, caller)))
   const mayRescue = user.roles.includes('operator')
   const reason = t('dashboard-rescue-submit')
   await openDialog({
-    title: t('dashboard-rescue-title', {site: isolate(site)}),
+    title: t('dashboard-rescue-title', {site: isolate(siteName(live.current, site))}),
     body: [h('p', null, t('dashboard-rescue-warning')), h('ol', null, rows)],
     note: !mayRescue && t('dashboard-rescue-needs-operator'),
     submitLabel: mayRescue && reason,

@@ -29,7 +29,7 @@ const UNANSWERED_STATES = ['scheduled', 'queued', 'stranded', 'offered', 'accept
 /** @param {LiveContact} contact */
 export const isUnanswered = ({state, channel}) => UNANSWERED_STATES.includes(state) && channel !== 'outgoing'
 
-/** Returns the customer's name or number, or else the contact's id. @param {LiveContact} contact */
+/** Returns the customer's name or number, or else the contact's id. @param {Pick<LiveContact, 'contact' | 'attributes'>} contact */
 export function customerLabel({contact, attributes: {name, callback, from, to}}) {
   const number = from || callback || to
   return name || (number ? formatPhone(number) : contact)

@@ -14,6 +14,7 @@ import {
 import {t} from '../../../core/i18n.js'
 import {canRead, readScope} from '../../../core/store.js'
 import {queueStatus} from '../queue-status.js'
+import {interruptedSite} from '../rescue.js'
 import {ratio, urlOf} from '../shared.js'
 import {commonTarget} from './figures.js'
 
@@ -89,6 +90,18 @@ export const hiddenBacklogTile = () => ({
   note: t('scope-outside'),
 })
 
+/**
+ * Describes the callers that the number of waiting contacts omits, if there are any. Queues do not count the callers of a
+ * site that may be an island, not even as stranded.
+ * @param {KpiInputs['queues']} queues
+ * @param {KpiInputs['centre']['alarms']} alarms
+ */
+export function omittedCallersNote(queues, alarms) {
+  if (alarms.some(interruptedSite)) return t('dashboard-without-lost-site')
+  const count = queues.reduce((total, {stranded}) => total + stranded, 0)
+  return count ? t('dashboard-stranded', {count}) : null
+}
+
 /** @param {KpiInputs} inputs @returns {Tile[]} */
 export function kpiTiles({centre, agents, queues, filter, today, intervals, lastWeek, backlogs}) {
   const recent = intervals.filter(it => it.offered !== undefined).slice(-TREND_INTERVALS)
@@ -125,7 +138,9 @@ export function kpiTiles({centre, agents, queues, filter, today, intervals, last
           title: definitionOf('waiting'),
           value: formatNumber(waiting),
           tone: backlogTone,
-          note: waiting ? waitNote : t(isScoped ? 'dashboard-own-queues' : 'dashboard-none-waiting'),
+          note:
+            omittedCallersNote(queues, centre.alarms) ??
+            (waiting ? waitNote : t(isScoped ? 'dashboard-own-queues' : 'dashboard-none-waiting')),
           chart: sparkline(backlogs, {tone: backlogTone}),
         },
     {
