@@ -165,6 +165,7 @@ fn join_token(cluster: &Cluster, secret: [u8; 32], site: SiteId, role: NodeRole)
     Token {
         cluster: cluster.cluster_id(),
         ca_hash: cluster.ca_hash(),
+        expires_ms: u64::MAX,
         secret,
         addresses: cluster.members().iter().map(address).collect(),
         site,

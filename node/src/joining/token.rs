@@ -35,6 +35,8 @@ pub struct Token {
     pub site: SiteId,
     /// The role of the joining node.
     pub role: stored::NodeRole,
+    /// The expiry, in milliseconds since the Unix epoch by the cluster's clock.
+    pub expires_ms: u64,
 }
 
 impl fmt::Debug for Token {
@@ -93,6 +95,7 @@ impl Token {
             addresses: decoded.addresses,
             role,
             site: SiteId::new(&decoded.site).map_err(|_| invalid())?,
+            expires_ms: decoded.expires_ms,
         })
     }
 
@@ -135,7 +138,7 @@ mod tests {
     #[test]
     fn token_round_trips() {
         let token = Token::parse(&format!(" {}\n", text(|_| {}))).unwrap();
-        assert_eq!(token.site.as_str(), "lviv");
+        assert_eq!((token.site.as_str(), token.expires_ms), ("lviv", 5));
         assert_eq!((token.secret, token.ca_hash), ([9; 32], [8; 32]));
         assert_eq!(token.hash(), TokenKey::from_secret(&[9; 32]).hash());
         assert!(!format!("{token:?}").contains('9'), "no secret is shown");

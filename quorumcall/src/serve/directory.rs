@@ -15,7 +15,7 @@ use node::config::NodeConfig;
 use node::dir::SITE_NODE;
 use proto::files::Output;
 
-use super::join::JoinRequest;
+use super::join::{JoinRequest, is_node_emptied};
 use super::restore::RestoreRecord;
 use super::settings::{SetupStage, SiteRole, SiteSettings};
 use super::{ServeArgs, failure};
@@ -73,7 +73,9 @@ impl SiteDirectory {
         }
         let settings = settings.with_args(args);
         let dir = Self { path, settings, restore, previous: Some(previous.clone()), _lock };
-        dir.check_node(&previous)?;
+        if join.is_none() || !is_node_emptied(&dir.settings, &dir.node_dir()) {
+            dir.check_node(&previous)?;
+        }
         node::dir::restrict_permissions(&dir.path)
             .map_err(|error| file_failure(&dir.path, error))?;
         if stored.is_none() {

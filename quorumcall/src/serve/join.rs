@@ -5,15 +5,20 @@ use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr, ToSocketAddrs, UdpSocket}
 use std::path::Path;
 use std::process::Stdio;
 use std::thread;
+use std::time::Duration;
 
 use acd::features::sign_in::gateway_principal;
 use cli::Failure;
 use cli::process::Daemon;
-use i18n::{Language, format_rejection, localise_or_quote, tr};
-use node::bootstrap::IDENTITY_FILE;
+use client::{Client, ClientError};
+use i18n::{Language, error_text, format_rejection, localise_or_quote, tr};
+use node::bootstrap::{CONFIG_FILE, IDENTITY_FILE};
+use node::config::NodeConfig;
+use node::environment::{SystemClock, WallClock};
 use node::identity::Identity;
-use node::joining::Token;
+use node::joining::{PENDING_FILE, Token};
 use node::program::{read_token_text, say};
+use proto::api::v1::GetClusterRequest;
 use proto::stored::v1::NodeRole;
 use serde::Deserialize;
 
@@ -21,6 +26,16 @@ use super::directory::{SiteDirectory, has_files};
 use super::node_process::{system_failure, wait_for_exit};
 use super::settings::{NODE_PORT, SetupStage, SiteRole, SiteSettings};
 use super::{ServeArgs, failure};
+
+/// How long the token's cluster may take to report that it has removed the directory's node.
+const PROBE_TIMEOUT: Duration = Duration::from_secs(3);
+
+/// Returns whether a site that has run before needs a new node, because the old node's directory
+/// was emptied. The stage is never reset, since the node's disk may only be unmounted.
+pub fn is_node_emptied(settings: &SiteSettings, node_dir: &Path) -> bool {
+    settings.stage != SetupStage::New
+        && (!has_files(node_dir) || node_dir.join(PENDING_FILE).exists())
+}
 
 pub struct JoinRequest {
     text: String,
@@ -45,13 +60,20 @@ impl JoinRequest {
         Ok(Some(Self { text, token, role }))
     }
 
-    /// Takes the site from the token. A site that has already joined this cluster is only resumed.
+    /// Takes the site from the token. A site that has run before keeps its options.
     pub fn update_settings(
         &self,
         settings: &mut SiteSettings,
         args: &ServeArgs,
         node_dir: &Path,
     ) -> Result<(), Failure> {
+        if is_node_emptied(settings, node_dir) && settings.site == self.token.site.as_str() {
+            // The first site keeps its role, which gives it the domain itself.
+            if settings.role != SiteRole::First || self.role == SiteRole::Witness {
+                settings.role = self.role;
+            }
+            return Ok(());
+        }
         if settings.stage != SetupStage::New
             || settings.role == SiteRole::First && has_files(node_dir)
         {
@@ -79,6 +101,31 @@ impl JoinRequest {
             settings.listen = SocketAddr::new(own, NODE_PORT).to_string();
         }
         Ok(())
+    }
+
+    /// Rejects an existing node that the token's cluster has removed, as a restore does. Such nodes
+    /// would otherwise resume the old cluster beside the restored one.
+    pub async fn check_membership(&self, node_dir: &Path) -> Result<(), Failure> {
+        // A service keeps the option long after the join, and must start without a delay.
+        if self.token.expires_ms < SystemClock.now_ms() {
+            return Ok(());
+        }
+        let config = NodeConfig::load(&node_dir.join(CONFIG_FILE));
+        let identity = client::Identity::load(&node_dir.join(IDENTITY_FILE));
+        // The node itself reports damaged files.
+        let (Ok(NodeConfig { node, .. }), Ok(identity)) = (config, identity) else { return Ok(()) };
+        let probe = async {
+            let client = Client::new(&identity, &self.token.addresses, PROBE_TIMEOUT)?;
+            client.ask(GetClusterRequest::default()).await
+        };
+        let removal = error_text!("access-node-removed", node).message;
+        match probe.await {
+            Err(ClientError::NotPermitted { message }) if message == removal => Err(failure(
+                tr!("serve-join-removed", node),
+                tr!("serve-join-removed-remedy", dir = node_dir.display()),
+            )),
+            _ => Ok(()),
+        }
     }
 
     /// Joins the cluster, or fails with the cause that the child process reports.
@@ -109,7 +156,7 @@ impl JoinRequest {
             return Err(error.into());
         }
         // An interrupted join also exits with 0.
-        if !status.success() || dir.node_dir().join(node::joining::PENDING_FILE).exists() {
+        if !status.success() || dir.node_dir().join(PENDING_FILE).exists() {
             return Err(failure(tr!("serve-join-incomplete"), tr!("serve-join-remedy")));
         }
         dir.confirm_addresses();

@@ -30,7 +30,7 @@ use tokio::time::sleep;
 
 pub use self::args::ServeArgs;
 use self::directory::{LockedDirectory, SiteDirectory};
-use self::join::JoinRequest;
+use self::join::{JoinRequest, is_node_emptied};
 use self::node_process::NodeProcess;
 use self::settings::{SetupStage, SiteRole};
 use crate::errors;
@@ -111,8 +111,17 @@ async fn start_node(
     let config = has_gateway.then(|| load_gateway_config(dir)).transpose()?;
     check_ports(dir, args, config.as_ref())?;
     restore::check_advertised_address(dir, args)?;
-    if let Some(join) = join.filter(|_| dir.settings.stage == SetupStage::New) {
-        join.run(dir).await?;
+    match join {
+        Some(join) if dir.settings.stage == SetupStage::New => join.run(dir).await?,
+        Some(join) if is_node_emptied(&dir.settings, &dir.node_dir()) => {
+            join.run(dir).await?;
+            // A restored cluster may not know the gateway's certificate, so it is issued again.
+            if let Some(file) = config.as_ref().map(|it| &it.identity).filter(|it| it.exists()) {
+                std::fs::remove_file(file).map_err(|error| directory::file_failure(file, error))?;
+            }
+        }
+        Some(join) => join.check_membership(&dir.node_dir()).await?,
+        None => {}
     }
     Ok((NodeProcess::start(dir, &args.run, lock)?, config))
 }
