@@ -87,3 +87,32 @@ fn site_is_rebuilt_once_from_its_backup_and_key() {
     assert_fails(&old, &["--restore", other, "--erased", "/dev/null"], "another centre", 1);
     assert_eq!(fs::read(old.path("node/marker")).unwrap(), marker);
 }
+
+#[test]
+fn old_site_joins_the_restored_cluster_only_with_an_emptied_node() {
+    let _turn = ClusterPermit::acquire_loaded();
+    let (first, second) = (ServedSite::new(), ServedSite::new());
+    let new_token = || {
+        let command = first.run("cluster join-token --serve --site lviv");
+        command.split_whitespace().last().unwrap().to_owned()
+    };
+    let process = first.start(&first.ports());
+    let joined = second.start(&[&["--join", new_token().as_str()][..], &second.ports()].concat());
+    fs::write(first.home.path().join("key"), first.run("snapshot key")).unwrap();
+    first.run("snapshot now");
+    joined.stop();
+    process.stop();
+    let source = first.path("").display().to_string();
+    let _restored = first.start(&["--restore", &source, "--passphrase-file", "key"]);
+
+    let token = new_token();
+    assert_fails(&second, &["--join", &token], "has removed", 3);
+    for entry in fs::read_dir(second.path("node")).unwrap() {
+        let path = entry.unwrap().path();
+        if !path.ends_with("backups") {
+            fs::remove_dir_all(&path).or_else(|_| fs::remove_file(&path)).unwrap();
+        }
+    }
+    let joined = second.start(&["--join", &token]);
+    assert!(joined.log().contains(&second.web), "the site keeps its options");
+}

@@ -1,9 +1,9 @@
 //! One cluster's top-level files, grouped by the time in their names and put in order.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use super::history::{Epoch, History};
-use super::names::{FileKind, FileName, shared_list_name};
+use super::names::{FileKind, FileName, parse_copy_marker, shared_list_name};
 use crate::StoredFile;
 
 /// The largest difference between two clocks that does not show a misdated backup.
@@ -74,6 +74,8 @@ pub(crate) struct Catalogue {
     pub entries: BTreeMap<u64, Entry>,
     /// When the shared list was written, if there is one.
     pub shared_list_ms: Option<u64>,
+    /// The epochs that the original cluster has marked as its copies.
+    pub copies: BTreeSet<u64>,
 }
 
 impl Catalogue {
@@ -90,7 +92,9 @@ impl Catalogue {
         reposition_misdated(&mut entries);
         let shared_name = shared_list_name(cluster);
         let shared = files.iter().find(|file| file.name == shared_name);
-        Self { cluster: cluster.into(), entries, shared_list_ms: shared.map(|it| it.modified_ms) }
+        let shared_list_ms = shared.map(|it| it.modified_ms);
+        let copies = files.iter().filter_map(|it| parse_copy_marker(cluster, &it.name)).collect();
+        Self { cluster: cluster.into(), entries, shared_list_ms, copies }
     }
 
     /// Returns the position of the entry whose names have `at_ms`, or else that time.
@@ -110,6 +114,7 @@ impl Catalogue {
 
     pub(super) fn history(&self) -> History {
         History::new(self.backups().map(|(position, _)| position), &self.epochs())
+            .with_copies(&self.copies)
     }
 }
 

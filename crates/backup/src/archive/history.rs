@@ -2,15 +2,17 @@
 //! catalogue, which is normally its time.
 //!
 //! Each recovery or restore starts an epoch. A copy for a rehearsal is such an epoch too, and
-//! differs from a successor only in that the original continues to take backups.
+//! differs from a successor only in that the original marks it, or continues to take backups.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
 use acd::Centre;
 
 /// The time without a backup after which an epoch counts as ended. It allows for monthly backups.
 const ENDED_AFTER_MS: u64 = 35 * 86_400_000;
+/// The time within which a running cluster marks a copy of itself, with a wide margin.
+const MARKED_WITHIN_MS: u64 = 3_600_000;
 /// How much a backup's time may exceed the log time of its state.
 const SNAPSHOT_LAG_MS: u64 = 300_000;
 
@@ -35,6 +37,15 @@ impl Epoch {
         Self { id, base_ms: start_ms, start_ms }
     }
 
+    pub(super) fn is_later_than(self, other: Self) -> bool {
+        self.id != other.id && self.start_ms > other.start_ms
+    }
+
+    /// Returns whether, at `now_ms`, a running original may not have marked this epoch as a copy yet.
+    pub(super) fn may_be_unmarked_copy(self, now_ms: u64) -> bool {
+        self.start_ms > 0 && now_ms.saturating_sub(self.start_ms) < MARKED_WITHIN_MS
+    }
+
     pub(crate) fn parse(text: &str) -> Option<Self> {
         let numbers: Option<Vec<u64>> = text.split('-').map(|it| it.parse().ok()).collect();
         let [id, base_ms, start_ms] = numbers?[..] else { return None };
@@ -52,6 +63,7 @@ impl fmt::Display for Epoch {
 struct Series {
     epoch: Epoch,
     backups: Vec<u64>,
+    is_copy: bool,
 }
 
 impl Series {
@@ -89,7 +101,7 @@ impl History {
             let epoch = markers.get(&taken_ms).or_else(oldest).copied().unwrap_or_default();
             by_id
                 .entry(epoch.id)
-                .or_insert(Series { epoch, backups: Vec::new() })
+                .or_insert(Series { epoch, backups: Vec::new(), is_copy: false })
                 .backups
                 .push(taken_ms);
         }
@@ -98,10 +110,16 @@ impl History {
         Self(series)
     }
 
+    /// Excludes the epochs with these ids from the main line.
+    pub fn with_copies(mut self, copies: &BTreeSet<u64>) -> Self {
+        self.0.iter_mut().for_each(|series| series.is_copy = copies.contains(&series.epoch.id));
+        self
+    }
+
     /// Returns the epochs that followed one another, without the copies that ran beside them.
     fn main_line(&self) -> Vec<&Series> {
         let mut line: Vec<&Series> = Vec::new();
-        for next in &self.0 {
+        for next in self.0.iter().filter(|series| !series.is_copy) {
             if line
                 .last()
                 .is_none_or(|it| it.last() <= next.epoch.start_ms || next.has_outlived(it))

@@ -97,7 +97,8 @@ impl Catalogue {
             files.dedup();
             files
         };
-        History::new(points.into_iter(), &epochs).binding(own).into_iter().map(files).collect()
+        let history = History::new(points.into_iter(), &epochs).with_copies(&self.copies);
+        history.binding(own).into_iter().map(files).collect()
     }
 }
 

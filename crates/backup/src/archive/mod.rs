@@ -1,6 +1,7 @@
 //! The backups in a directory or below an S3 prefix: opening, listing and selection.
 
 mod catalogue;
+mod copies;
 mod history;
 mod list_parts;
 mod lists;

@@ -70,6 +70,16 @@ pub(super) fn shared_list_name(cluster: &str) -> String {
     format!("{cluster}.erased")
 }
 
+/// Returns the name of the empty file that marks an epoch as a copy of a running cluster.
+pub(super) fn copy_marker_name(cluster: &str, epoch: u64) -> String {
+    format!("{cluster}.{epoch}.copy")
+}
+
+/// Returns the epoch in a [`copy_marker_name`].
+pub(super) fn parse_copy_marker(cluster: &str, name: &str) -> Option<u64> {
+    name.strip_prefix(cluster)?.strip_prefix('.')?.strip_suffix(".copy")?.parse().ok()
+}
+
 /// Returns whether `name` is that of an incremental backup, which may have been renamed.
 pub(super) fn is_manifest(name: &str) -> bool {
     name.strip_suffix(MANIFEST_SUFFIX).is_some_and(|name| name.ends_with(".qc"))

@@ -15,7 +15,8 @@ const UPLOAD_MS_MAX: u64 = 86_400_000;
 pub enum Retention {
     /// This many, including the good one. Other epochs are protected until they have ended.
     Count(NonZeroUsize),
-    /// Those taken at or after this time, in any epoch. Single-file backups are manual, and stay.
+    /// Those taken at or after this time. Single-file backups are manual, and stay. So do the backups
+    /// of other epochs, if the good one may come from a copy of the cluster.
     Since(u64),
 }
 
@@ -34,7 +35,11 @@ impl Catalogue {
         match retention {
             Retention::Count(count) => self.history().expired(kept, count.get()),
             Retention::Since(since_ms) if self.backups().any(|(position, _)| position == kept) => {
+                let epoch = self.entries.get(&kept).and_then(Entry::epoch).unwrap_or_default();
+                let spares_others =
+                    epoch.may_be_unmarked_copy(kept) || self.copies.contains(&epoch.id);
                 let old = self.entries.range(..since_ms.min(kept));
+                let old = old.filter(|(_, it)| !spares_others || it.is_of_epoch(epoch.id));
                 (old.filter(|(_, it)| it.has(FileKind::Manifest)).map(|(at, _)| *at).collect(), 0)
             }
             Retention::Since(_) => (Vec::new(), 0),

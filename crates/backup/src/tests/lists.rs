@@ -84,3 +84,30 @@ fn newer_list_with_another_key_is_reported() {
     assert_eq!(read(&[&old, &new]).unwrap().lists[0].list, list("later"));
     assert_eq!(read(&[]).unwrap_err().kind, ErrorKind::Passphrase);
 }
+
+#[test]
+fn marked_copy_is_neither_selected_nor_binding_and_expires_nothing() {
+    let ((archive, _directory), mut node) = (directory(), FakeNode::new());
+    node.list = list("original");
+    let original = node.save(&archive, START_MS).file;
+    let copy = Epoch::parse(&format!("7-{START_MS}-{}", START_MS + 1)).unwrap();
+    let copied_ms = START_MS + 2;
+    for kind in [FileKind::Marker(copy), FileKind::Backup] {
+        archive.put_marker(CLUSTER, copied_ms, kind, &mut ()).unwrap();
+    }
+    archive.write_list(&list("copy"), copy, copied_ms + 1, &keys(), &mut ()).unwrap();
+    let selected = || archive.select(None, &mut ()).unwrap().url;
+    let expire = || archive.expire(CLUSTER, copied_ms, Retention::Since(copied_ms), &mut ());
+
+    // The copy looks like a successor, but is too young to expire the original's backups.
+    archive.mark_copies(CLUSTER, copy, &mut ()).unwrap();
+    assert_ne!(selected(), original);
+    assert_eq!(read(&archive, START_MS, node.epoch()), [list("original"), list("copy")]);
+    assert_eq!(expire().unwrap().count, 2);
+
+    archive.mark_copies(CLUSTER, node.epoch(), &mut ()).unwrap();
+    assert_eq!(selected(), original);
+    assert_eq!(read(&archive, START_MS, node.epoch()), [list("original")]);
+    let may_write = [node.epoch(), copy].map(|it| archive.check_not_copy(CLUSTER, it.id).is_ok());
+    assert_eq!(may_write, [true, false]);
+}

@@ -27,3 +27,5 @@ restore-profile-unknown = the backup records no timing profile, so the node uses
 restore-progress = restored { $percent } % of the records
 restore-reading = reading { $backup }
 restore-reapplying = applying the later erasures, objections and revocations
+restore-copy-marked = a restored copy of this cluster uses the same off-site destination, and was marked with { $url }
+restore-copy-stopped = this cluster is a restored copy, and its original uses the destination. Set another destination. If this cluster replaces the original, stop the old nodes and delete { $url }

@@ -20,6 +20,8 @@ pub(super) struct Location {
     pub scheduler: Arc<Scheduler>,
     /// `None` for the node's own directory.
     pub off_site: Option<OffSiteBackups>,
+    /// The cluster's epoch, which changes only while the node is stopped.
+    epoch: u64,
     /// Starts as the replicated report, so the schedule survives a restart or a change of uploader.
     report: Mutex<BackupReport>,
 }
@@ -31,12 +33,14 @@ impl Location {
         let dir = std::path::absolute(dir).unwrap_or_else(|_| dir.clone());
         let directory = clip_detail(&dir.to_string_lossy());
         let report = Mutex::new(BackupReport { directory, ..stored.unwrap_or_default() });
-        Arc::new(Self { scheduler: scheduler.clone(), off_site: None, report })
+        let epoch = scheduler.read(|centre| centre.epoch());
+        Arc::new(Self { scheduler: scheduler.clone(), off_site: None, epoch, report })
     }
 
     pub fn off_site(scheduler: &Arc<Scheduler>, mut off_site: OffSiteBackups) -> Arc<Self> {
         let report = Mutex::new(off_site.report.take().unwrap_or_default());
-        Arc::new(Self { scheduler: scheduler.clone(), off_site: Some(off_site), report })
+        let epoch = scheduler.read(|centre| centre.epoch());
+        Arc::new(Self { scheduler: scheduler.clone(), off_site: Some(off_site), epoch, report })
     }
 
     pub fn is_local(&self) -> bool {
@@ -84,10 +88,13 @@ impl Location {
         self.directory().map(|dir| Reserve::new(dir, MINIMAL_RESERVE_PERCENT))
     }
 
-    /// Opens the archive, and creates the node's own directory if necessary. Blocks.
+    /// Opens the archive, and creates the node's own directory if necessary. Fails for the off-site
+    /// destination if this cluster is a copy whose original uses it. Blocks.
     pub fn open(&self) -> Result<Archive, JobFailure> {
         if let Some(off_site) = &self.off_site {
-            return Ok(open_destination(&self.scheduler.ca()?, off_site)?);
+            let archive = open_destination(&self.scheduler.ca()?, off_site)?;
+            archive.check_not_copy(&self.scheduler.cluster, self.epoch)?;
+            return Ok(archive);
         }
         let path = &self.scheduler.backups_dir;
         create_directory(path).map(|()| Archive::directory(path))

@@ -12,6 +12,7 @@
 //! The loops only read the state and wait. All file and S3 access runs on a `worker` thread.
 
 mod check;
+mod copies;
 mod failure;
 mod jobs;
 mod lists;
@@ -58,8 +59,13 @@ fn is_enabled(scheduler: &Scheduler) -> bool {
 }
 
 async fn maintain(location: Arc<Location>) {
-    let recordings = recordings::run(&location);
-    tokio::join!(jobs::run(&location), lists::run(&location), reports::run(&location), recordings);
+    tokio::join!(
+        jobs::run(&location),
+        lists::run(&location),
+        reports::run(&location),
+        recordings::run(&location),
+        copies::run(&location),
+    );
 }
 
 /// Maintains the off-site backups while this node is the uploader. Starts afresh when the

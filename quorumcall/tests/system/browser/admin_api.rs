@@ -355,7 +355,12 @@ fn erasure_removes_records_and_is_audited_without_the_number() {
     assert_eq!(preview(NUMBER)["contacts"], 0);
     let list = admin.get("/v1/admin/erasures");
     assert_eq!(list["count"], 4, "one for each form of the number");
-    assert_eq!(list["file"], centre.world.must_run(&["customer", "erased", "--clear-text"]));
+    let encrypted =
+        proto::erased::parse_encrypted(list["file"].as_str().unwrap()).unwrap().unwrap();
+    let key = centre.world.must_run(&["snapshot", "key"]);
+    let saved = backup::SavedList::read("list", std::io::Cursor::new(encrypted), &[key.trim()]);
+    let printed = centre.world.must_run(&["customer", "erased", "--clear-text"]);
+    assert_eq!(saved.unwrap().to_string(), printed);
     assert_eq!(admin.audit("text=customer+erase")[0]["principal"], "zinaida");
     let log = json!(admin.audit("limit=1000")).to_string();
     assert!(!log.contains("441234567"), "{log}");

@@ -107,7 +107,8 @@ struct CompletedErasure {
 struct ErasureList {
     /// Number of erased IDs. Each form of a phone number counts separately.
     count: usize,
-    /// The contents of the file for `quorumcall node restore --erased`.
+    /// The contents of the file for `quorumcall node restore --erased`. From feature level 7, it is
+    /// encrypted with the recovery key, if the cluster has one.
     file: String,
 }
 
@@ -193,16 +194,25 @@ async fn list(context: RequestContext, query: Query) -> Result<Response<Body>, P
         }
         after = page.next;
         if after.is_none() {
-            let request = api::ExportSafeguardsRequest { linearizable: true, ..Default::default() };
-            // Only admins receive the epoch.
-            let safeguards = match list.epoch {
-                Some(_) => context.query(request).await?.safeguards,
-                None => None,
+            let request = api::ExportSafeguardsRequest {
+                linearizable: true,
+                with_file_key: !is_count_only,
+                ..Default::default()
             };
-            let file = match is_count_only {
+            // Only admins receive the epoch.
+            let api::ExportSafeguardsResponse { safeguards, file_key, .. } = match list.epoch {
+                Some(_) => context.query(request).await?,
+                None => api::ExportSafeguardsResponse::default(),
+            };
+            let mut file = match is_count_only {
                 true => String::new(),
                 false => proto::safeguards::format(&list, safeguards.as_ref()),
             };
+            if let Some(key) = file_key {
+                // Fails only for a malformed response.
+                file = proto::erased::format_encrypted(&file, key)
+                    .map_err(|_| Problem::unavailable())?;
+            }
             return Ok(ok(&ErasureList { count: list.customers.len(), file }));
         }
     }
