@@ -101,15 +101,15 @@ pub struct BackupLocation {
     pub written_bytes: Option<u64>,
     /// Whether the newest backup lacks records that no node had.
     pub is_incomplete: bool,
-    /// Why the latest attempt produced no backup, in English.
+    /// Why the latest attempt produced no backup, as human-readable text.
     pub error: Option<String>,
     /// When the list of erasures, objections and revocations was last written.
     pub list_ms: Option<u64>,
-    /// Why that list is outdated, in English.
+    /// Why that list is outdated, as human-readable text.
     pub list_error: Option<String>,
     /// When the latest restore check ended.
     pub checked_ms: Option<u64>,
-    /// Why that check failed, in English.
+    /// Why that check failed, as human-readable text.
     pub check_error: Option<String>,
 }
 

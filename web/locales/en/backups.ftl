@@ -3,6 +3,7 @@ backups-open = Manage backups
 backups-protected = The backups are current, and kept on more than one machine.
 backups-first-pending = Waiting for the first backup.
 backups-start = Back up now
+backups-remedy-start = Select “Back up now”.
 backups-started = Backups requested
 
 backups-key = Recovery key

@@ -3,6 +3,7 @@ backups-open = Управлять копиями
 backups-protected = Резервные копии актуальны и хранятся на нескольких машинах.
 backups-first-pending = Ожидание первой резервной копии.
 backups-start = Создать копию сейчас
+backups-remedy-start = Нажмите «Создать копию сейчас».
 backups-started = Резервное копирование запрошено
 
 backups-key = Ключ восстановления

@@ -3,6 +3,7 @@ backups-open = Керувати копіями
 backups-protected = Резервні копії актуальні й зберігаються на кількох машинах.
 backups-first-pending = Очікування першої резервної копії.
 backups-start = Створити копію зараз
+backups-remedy-start = Натисніть «Створити копію зараз».
 backups-started = Резервне копіювання запитано
 
 backups-key = Ключ відновлення

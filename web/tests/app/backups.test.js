@@ -2,10 +2,15 @@
 import './environment.js'
 import assert from 'node:assert/strict'
 import {test} from 'node:test'
-import {isSameAccount, shownState, toDestination} from '../../app/screens/admin/backups/model.js'
+import {describeRemedy, isSameAccount, shownState, toDestination} from '../../app/screens/admin/backups/model.js'
 
 const S3 = {destination: 's3://backups/centre', endpoint: '', region: 'eu', access_key_id: 'id', keep: '30'}
 const read = values => toDestination(name => values[name] ?? '')
+
+test('remedies omit the commands that the screen replaces', () => {
+  assert.equal(describeRemedy('backup-failed', 'fix the error that `quorumcall snapshot status` shows'), undefined)
+  assert.equal(describeRemedy('backup-skipped', 'free some disk space'), 'Free some disk space.')
+})
 
 test('a directory drops the hidden S3 fields', () => {
   const entry = JSON.parse(JSON.stringify(read({...S3, destination: '/mnt/backups', recordings: 'on'})))

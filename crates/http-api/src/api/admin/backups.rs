@@ -1,9 +1,10 @@
 //! Automatic backups and the recovery key. `/v1/config` edits the off-site destination.
 
-use client::backups::BackupOverview;
+use client::backups::{BackupLocation, BackupOverview};
 use client::{Client, ClientError, ExportedKey};
 use hyper::{HeaderMap, Response};
 use i18n::backups::{describe_problem, describe_remedy};
+use i18n::{Language, localise_received};
 use proto::api::v1 as api;
 use proto::stored::v1::BackupCommand;
 use proto::stored::v1::any_command::Command as Group;
@@ -146,17 +147,29 @@ async fn status(
     query: Query,
 ) -> Result<Response<Body>, Problem> {
     let status = read_status(&context, query.parse_bool(LINEARIZABLE.name)?).await?;
-    let overview = BackupOverview::from(&status);
+    let (mut overview, language) = (BackupOverview::from(&status), language_of(&headers));
+    let local = overview.nodes.iter_mut().map(|it| &mut it.backups);
+    for location in local.chain(overview.off_site.as_mut().map(|it| &mut it.backups)) {
+        localise_errors(location, language);
+    }
     let advise = |problem: &api::BackupProblem| BackupAdvice {
         problem: describe_problem(problem),
         remedy: describe_remedy(problem),
     };
     let report = BackupReport {
         is_protected: overview.newest_ms.is_some() && overview.problems.is_empty(),
-        advice: language_of(&headers).scope(|| status.problems.iter().map(advise).collect()),
+        advice: language.scope(|| status.problems.iter().map(advise).collect()),
         overview,
     };
     Ok(ok(&as_of(report, status.freshness.as_ref())))
+}
+
+/// Translates the errors of a location, which nodes report in English.
+fn localise_errors(location: &mut BackupLocation, language: Language) {
+    let errors = [&mut location.error, &mut location.list_error, &mut location.check_error];
+    for error in errors.into_iter().flatten() {
+        *error = language.scope(|| localise_received(error.as_str()).into_owned());
+    }
 }
 
 fn group(command: Command) -> Group {
@@ -214,4 +227,21 @@ async fn confirm_key(
 ) -> Result<Response<Body>, Problem> {
     let command = group(Command::ConfirmKey(ConfirmKey { fingerprint }));
     context.submit_change(&idempotency, reason.and_then(Into::into), command).await
+}
+
+#[cfg(test)]
+mod tests {
+    use proto::stored::v1 as stored;
+
+    use super::*;
+
+    #[test]
+    fn errors_of_a_location_are_translated() {
+        let detail = "cannot read /mnt/backups: No such file or directory (os error 2)".to_owned();
+        let failure = Some(stored::BackupFailure { detail, ..Default::default() });
+        let report = stored::BackupReport { failure, ..Default::default() };
+        let mut location = BackupLocation::from(Some(&report));
+        localise_errors(&mut location, Language::parse("uk").unwrap());
+        assert!(location.error.unwrap().starts_with("не вдалося прочитати /mnt/backups"));
+    }
 }

@@ -10,7 +10,7 @@ import {poll} from '../../../core/live.js'
 import {callout} from '../section.js'
 import {editDestination, removeDestination, testDestination} from './destination.js'
 import {nodeRows, offSiteRow} from './locations.js'
-import {loadBackups, toSentence} from './model.js'
+import {describeRemedy, loadBackups, toSentence} from './model.js'
 import {showRecoveryKey} from './recovery-key.js'
 
 /** @typedef {import('./model.js').Backups} Backups */
@@ -27,8 +27,7 @@ function verdicts({is_protected: isProtected, problems, advice}) {
       key: `${kind}:${subject}`,
       tone: isAlarm ? 'bad' : 'warn',
       title: toSentence(advice[index].problem),
-      // The key's own card has the remedy.
-      detail: kind !== 'recovery-key-unconfirmed' && toSentence(advice[index].remedy),
+      detail: describeRemedy(kind, advice[index].remedy),
     }),
   )
 }

@@ -42,7 +42,7 @@ function locationRow({problems}, {subject, glyph, title, detail, location, isIna
   const errors = new Set([location.error, location.list_error, location.check_error])
   return h(
     'li',
-    {key: subject, class: 'setup-row', 'data-location': subject, 'data-state': state},
+    {key: subject, class: 'setup-row backup-row', 'data-location': subject, 'data-state': state},
     h('span', {class: 'glyph is-neutral'}, icon(glyph)),
     h('div', {class: 'lines'}, h('b', null, h('bdi', null, title)), h('small', null, detail)),
     badge(t(`backups-state-${state}`), TONES[state] ?? 'neutral', {dot: true}),
@@ -63,7 +63,7 @@ export const nodeRows = backups =>
       subject: String(node),
       glyph: 'site',
       title: site,
-      detail: joinParts([t('backups-node', {node}), directory]),
+      detail: joinParts([t('backups-node', {node: String(node)}), directory]),
       location,
       isInactive,
     }),

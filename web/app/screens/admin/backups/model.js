@@ -1,6 +1,7 @@
 // The status of the backups, and the conversion of the destination's form.
 
 import {get} from '../../../core/api.js'
+import {t} from '../../../core/i18n.js'
 
 /** @typedef {import('../../../api-types.js').BackupReport} Backups */
 /** @typedef {NonNullable<Backups['off_site']>} OffSite */
@@ -26,6 +27,17 @@ export const loadBackups = query => get('/v1/admin/backups', query)
 
 /** Turns a server's phrase, which is worded for the command line, into a sentence. @param {string} text */
 export const toSentence = text => `${text.replaceAll('`', '').replace(/^./u, first => first.toUpperCase())}.`
+
+/**
+ * Returns the remedy of a problem, without the commands that this screen replaces.
+ * @param {string} kind
+ * @param {string} remedy The server's wording.
+ */
+export function describeRemedy(kind, remedy) {
+  // The key's card, or the location's error, is the remedy.
+  if (['recovery-key-unconfirmed', 'backup-failed', 'backup-list-stale'].includes(kind)) return undefined
+  return ['backup-missing', 'backup-old'].includes(kind) ? t('backups-remedy-start') : toSentence(remedy)
+}
 
 /** @param {string} destination */
 export const isS3 = destination => destination.startsWith('s3:')
