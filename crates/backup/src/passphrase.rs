@@ -37,12 +37,17 @@ pub fn iterations(passphrase: &str) -> u32 {
 /// Returns the error for a passphrase that does not decrypt `file`.
 pub fn wrong(file: &str, entered: &str) -> Error {
     let what = tr!("file-read-failed", file);
-    let why = match RecoveryKey::parse(entered) {
-        Ok(key) => tr!("backup-key-wrong", fingerprint = key.fingerprint()),
-        Err(KeyError::NotAKey) => tr!("passphrase-wrong-cause").into(),
+    let (why, remedy) = match RecoveryKey::parse(entered) {
+        Ok(key) => {
+            let why = tr!("backup-key-wrong", fingerprint = key.fingerprint());
+            (why, tr!("backup-key-wrong-remedy"))
+        }
+        Err(KeyError::NotAKey) => {
+            (tr!("passphrase-wrong-cause").into(), tr!("passphrase-wrong-remedy"))
+        }
         Err(KeyError::Mistyped) => return mistyped_key(what),
     };
-    Error::new(ErrorKind::Passphrase, what, why, tr!("passphrase-wrong-remedy"))
+    Error::new(ErrorKind::Passphrase, what, why, remedy)
 }
 
 fn mistyped_key(what: String) -> Error {

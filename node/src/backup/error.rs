@@ -93,6 +93,18 @@ impl BackupError {
 
 impl Explain for BackupError {
     fn explain(&self) -> Explanation {
+        let explanation = self.explain_variant();
+        // Any step can fill the disk, and the steps' own remedies are about owners and restarts.
+        let disk_full = io::Error::from(rustix::io::Errno::NOSPC).to_string();
+        match explanation.why.contains(&disk_full) {
+            true => Explanation { remedy: tr!("backup-disk-full-remedy").into(), ..explanation },
+            false => explanation,
+        }
+    }
+}
+
+impl BackupError {
+    fn explain_variant(&self) -> Explanation {
         match self {
             Self::Storage(error) => error.explain(),
             Self::Identity(error) => error.explain(),
@@ -192,5 +204,17 @@ impl Explain for BackupError {
                 "specify an admin of the backed-up cluster with --admin NAME",
             ),
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn full_disk_asks_for_free_space() {
+        let error = std::fs::write("/dev/full", "x").unwrap_err();
+        let remedy = BackupError::file(Path::new("restoring"))(error).explain().remedy;
+        assert!(remedy.starts_with("free some disk space"), "{remedy}");
     }
 }

@@ -289,11 +289,15 @@ impl Bucket {
     }
 
     fn failed(&self, key: &Key, error: &object_store::Error) -> Error {
-        let (kind, remedy) = match is_archived(error) {
-            true => (ErrorKind::Archived, tr!("s3-archived-remedy")),
-            false => (ErrorKind::S3, (self.remedy)()),
+        let why = describe(error);
+        let (kind, remedy) = if is_archived(error) {
+            (ErrorKind::Archived, tr!("s3-archived-remedy"))
+        } else if why.starts_with("SignatureDoesNotMatch") {
+            (ErrorKind::S3, tr!("s3-signature-remedy"))
+        } else {
+            (ErrorKind::S3, (self.remedy)())
         };
-        Error::new(kind, tr!("s3-failed", url = self.url(key)), describe(error), remedy)
+        Error::new(kind, tr!("s3-failed", url = self.url(key)), why, remedy)
     }
 }
 
@@ -324,5 +328,6 @@ pub(super) fn describe(error: &dyn std::error::Error) -> String {
 fn server_message(error: &dyn std::error::Error) -> Option<String> {
     let text = error.to_string().replace('\n', " ");
     let element = |tag: &str| text.split_once(tag)?.1.split('<').next();
-    Some(format!("{}: {}", element("<Code>")?, element("<Message>").unwrap_or_default()))
+    let message = element("<Message>").unwrap_or_default().trim_end_matches('.');
+    Some(format!("{}: {message}", element("<Code>")?))
 }

@@ -8,6 +8,7 @@ use std::os::unix::fs::DirBuilderExt;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, UNIX_EPOCH};
 
+use i18n::tr;
 use proto::files::Output;
 
 use super::{FILE_BYTES_MAX, StoredFile};
@@ -38,7 +39,8 @@ impl Directory {
             Err(error) if error.kind() == ErrorKind::NotFound && self.0.is_dir() => Ok(Vec::new()),
             listed => listed,
         };
-        listed.map_err(|error| Error::read_failed(path.display(), &error))
+        let remedy = tr!("backup-directory-remedy");
+        listed.map_err(|error| Error::read_failed(path.display(), &error).with_remedy(remedy))
     }
 
     pub fn open(&self, name: &str) -> Result<File, Error> {

@@ -114,6 +114,26 @@ fn connection_test_needs_permission_to_delete_but_accepts_a_lock() {
 }
 
 #[test]
+fn connection_test_names_a_wrong_secret_and_a_missing_directory() {
+    let listener = TcpListener::bind("127.0.0.1:0").unwrap();
+    let endpoint = format!("http://{}", listener.local_addr().unwrap());
+    std::thread::spawn(move || {
+        let mut stream = BufReader::new(listener.accept().unwrap().0);
+        test_support::read_http_head(&mut stream).unwrap();
+        let body = "<Error><Code>SignatureDoesNotMatch</Code><Message>No match.</Message></Error>";
+        let response = format!("HTTP/1.1 403 -\r\nContent-Length: {}\r\n\r\n{body}", body.len());
+        stream.get_mut().write_all(response.as_bytes()).unwrap();
+    });
+    let error = Archive::s3(&settings(endpoint)).unwrap().test(&mut ()).unwrap_err();
+    assert_eq!(error.why, "SignatureDoesNotMatch: No match");
+    assert!(error.remedy.contains("secret access key"), "{error:?}");
+
+    let parent = tempfile::tempdir().unwrap();
+    let error = Archive::directory(&parent.path().join("share")).test(&mut ()).unwrap_err();
+    assert!(error.remedy.contains("directory exists"), "{error:?}");
+}
+
+#[test]
 fn configured_endpoint_cannot_redirect() {
     let [listener, target] = [(); 2].map(|()| TcpListener::bind("127.0.0.1:0").unwrap());
     let [endpoint, location] =

@@ -3,6 +3,7 @@
 backup-check-passed = restore check passed
 backup-checking = restoring the backup into a temporary directory
 backup-directory-remedy = check that the directory exists, is writable and has free space
+backup-disk-full-remedy = free some disk space, or use another disk, and try again
 backup-list-damaged = { $file } is not a valid list of erased customers
 backup-list-invalid = the list is truncated or corrupt
 backup-objects-invalid = an incremental backup needs a key of 16 bytes, and at most { $max } names of 16 bytes each
@@ -43,6 +44,7 @@ s3-references-remedy = the new backup is stored. Wait until the affected backup 
 s3-references-unreadable = this list of a backup's objects is missing or damaged, so no unused objects were deleted
 s3-remedy = check the bucket, AWS_ENDPOINT_URL, AWS_REGION, HTTPS_PROXY, QUORUMCALL_EXTRA_CA_FILE, AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY
 s3-settings-remedy = check the destination, endpoint, region and access key of the off-site backups, and the node's HTTPS_PROXY and QUORUMCALL_EXTRA_CA_FILE
+s3-signature-remedy = the secret access key is probably wrong: enter it again, and check the region
 s3-source-changed = the previous backup came from { $previous }. Record files differ between nodes, so all of them may be uploaded
 s3-special-address = the endpoint's address { $address } is link-local or reserved for another special purpose
 s3-too-many-objects = { $url } holds more than { $max } objects of this cluster

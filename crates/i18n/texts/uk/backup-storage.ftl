@@ -3,6 +3,7 @@
 backup-check-passed = перевірку відновлення пройдено
 backup-checking = відновлення копії в тимчасовий каталог
 backup-directory-remedy = перевірте, що каталог існує, доступний для запису й має вільне місце
+backup-disk-full-remedy = звільніть місце на диску або скористайтеся іншим диском і повторіть спробу
 backup-list-damaged = { $file } не є дійсним списком стертих клієнтів
 backup-list-invalid = список обрізано або пошкоджено
 backup-objects-invalid = для інкрементної копії потрібен ключ завдовжки 16 байтів і не більше { $max } назв по 16 байтів
@@ -43,6 +44,7 @@ s3-references-remedy = нову копію збережено. Зачекайт�
 s3-references-unreadable = цей список об’єктів копії відсутній або пошкоджений, тому невикористовувані об’єкти не видалено
 s3-remedy = перевірте бакет, AWS_ENDPOINT_URL, AWS_REGION, HTTPS_PROXY, QUORUMCALL_EXTRA_CA_FILE, AWS_ACCESS_KEY_ID і AWS_SECRET_ACCESS_KEY
 s3-settings-remedy = перевірте призначення, адресу, регіон і ключ доступу зовнішнього сховища, а також HTTPS_PROXY і QUORUMCALL_EXTRA_CA_FILE вузла
+s3-signature-remedy = імовірно, секретний ключ доступу неправильний: введіть його знову й перевірте регіон
 s3-source-changed = попередню копію надіслав вузол { $previous }. Файли записів на вузлах різні, тому може бути вивантажено їх усі
 s3-special-address = адреса сховища { $address } є локальною для каналу або зарезервована для іншої особливої мети
 s3-too-many-objects = у { $url } понад { $max } об’єктів цього кластера

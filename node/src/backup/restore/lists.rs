@@ -1,6 +1,6 @@
 //! Finds the latest lists of erasures, objections and revocations for a backup.
 
-use std::io::{Cursor, Read};
+use std::io::{self, Cursor, Read};
 use std::os::unix::fs::FileTypeExt;
 use std::path::{Path, PathBuf};
 use std::time::UNIX_EPOCH;
@@ -145,6 +145,11 @@ fn read_archive(
         match error.kind {
             ErrorKind::Passphrase | ErrorKind::Damaged => {
                 BackupError::ListUnreadable { why: error.to_string() }
+            }
+            ErrorKind::Read(io::ErrorKind::NotFound) => {
+                let destination = contents.centre.backup_settings().map(|it| &it.destination);
+                let is_other = |url: &&String| Path::new(url) != Path::new(&archive.url());
+                BackupError::ListMissing { destination: destination.filter(is_other).cloned() }
             }
             _ => error.into(),
         }

@@ -71,6 +71,20 @@ fn newest_list_of_all_locations_applies() {
 }
 
 #[test]
+fn archive_without_its_lists_stops_the_restore() {
+    let world = Fixture::new();
+    world.save_to_archive("backups", true);
+    for entry in fs::read_dir(world.path("backups")).unwrap() {
+        let path = entry.unwrap().path();
+        if path.extension().is_some_and(|it| it == "list" || it == "erased") {
+            fs::remove_file(path).unwrap();
+        }
+    }
+    let request = world.searching(&world.path("backups"), &world.recovery_key());
+    assert_stops(&request, "E-ERASED-MISSING");
+}
+
+#[test]
 fn file_needs_a_list_from_after_the_backup() {
     let world = Fixture::new();
     let request = world.searching(&world.save(Some(SECRET)), SECRET);

@@ -4,7 +4,7 @@ use acd::features::backups::BackupCommand;
 use acd::ids::Revision;
 use acd::text::Label;
 use client::ClientError;
-use i18n::tr;
+use i18n::{localise_received, tr};
 use proto::api::v1 as api;
 use serde::Serialize;
 use tonic::Code;
@@ -35,12 +35,12 @@ pub(super) fn test(
     options: &Options,
 ) -> Result<CommandOutput, Failure> {
     let explain = |error: ClientError| match error {
-        ClientError::Failed { code: Code::FailedPrecondition, .. } => Failure {
-            code: ErrorCode::Precondition,
-            what: tr!("backup-test-failed").into(),
-            remedy: tr!("backup-test-failed-remedy").into(),
-            ..error.into()
-        },
+        ClientError::Failed { code: Code::FailedPrecondition, message } => Failure::new(
+            ErrorCode::Precondition,
+            tr!("backup-test-failed"),
+            localise_received(&sanitise(&message)).into_owned(),
+            tr!("backup-test-failed-remedy"),
+        ),
         error => error.into(),
     };
     let api::TestBackupDestinationResponse { node } = connection.request(|client| async move {
