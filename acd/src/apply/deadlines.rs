@@ -241,19 +241,25 @@ impl Centre {
                 }
             }
             Stage::Scheduled { .. } => {
-                // Steps and waiting time start when the contact becomes due.
+                // Steps and waiting time start when the contact becomes due. A rescued caller did
+                // not ask for a later call, so a short delay is part of their wait.
                 let contact = self.contacts.get(slot);
+                let continues_wait = self.supports_level(crate::level::DEFAULT_RESCUE)
+                    && self.is_pending_rescue(slot)
+                    && !contact.callback().held;
                 let wait_deadline = self.wait_deadline(contact.queue, contact.channel);
                 let contact = self.contacts.get_mut(slot);
                 contact.review = None;
                 if contact.callback().held {
                     contact.callback_mut().held = false;
                 }
-                contact.entered_queue = self.clocks.now;
                 contact.wait_deadline = wait_deadline;
-                (contact.step, contact.spilled) = (0, false);
                 let queue = contact.queue;
-                self.append_history(slot, None, HistoryEvent::Plain(SimpleEvent::Due));
+                if !continues_wait {
+                    contact.entered_queue = self.clocks.now;
+                    (contact.step, contact.spilled) = (0, false);
+                    self.append_history(slot, None, HistoryEvent::Plain(SimpleEvent::Due));
+                }
                 self.queues.get_mut(queue).length += u32::from(self.is_customer(slot));
                 self.return_to_queue(slot);
             }

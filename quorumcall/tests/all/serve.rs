@@ -53,7 +53,9 @@ fn interrupted_first_starts_yield_one_configured_centre() {
     let accepted = [&link, &link, &unused].map(|link| is_link_accepted(&site, link));
     assert_eq!(accepted, [true, false, false]);
 
-    assert!(site.run("config export").contains("time_zone = \"Europe/Kyiv\""));
+    let exported = site.run("config export");
+    assert!(exported.contains("time_zone = \"Europe/Kyiv\""));
+    assert!(exported.contains("\"listener\""), "the administrator can play voicemail");
     assert!(site.run("audit list -o json").contains("quorumcall serve"));
     let owners = json(&site.run("config owner -o json"));
     assert_eq!([&owners["owners"]["queue"], &owners["owners"]["agent"]], ["web"; 2]);

@@ -265,6 +265,14 @@ texts! {
     queue_exit_missing(queue, name) = "queue {queue} sends callers to {name}, which cannot take them";
     /// The PBX lacks a module or sounds that the configuration needs.
     pbx_feature_failing(site, name) = "the PBX at {site} lacks {name}";
+    /// A trunk lacks the options of `gateway setup`.
+    trunk_allows_transfers(trunk, site) = "trunk {trunk} at {site} lets customers transfer agents";
+    /// The outbound gate rejected the number of a flow's `transfer` or `dial` step.
+    flow_transfer_rejected(site) = "a flow at {site} transfers callers to a number that may not be called";
+    /// A connector cannot use a file of its outbox.
+    outbox_failing(site) = "the connector at site {site} cannot store an opt-out or a flow's result";
+    /// A connector cannot use its caller journal.
+    caller_journal_failing(site) = "the connector at site {site} cannot store unserved callers";
     /// Replies are delivered, but not copied to the mailbox's Sent folder.
     sent_folder_failing(inbox, why) = "inbox {inbox} cannot copy replies to its Sent folder: {why}";
     /// Alarm text for a CRM that does not answer a site's lookups.

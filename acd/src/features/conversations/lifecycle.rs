@@ -91,7 +91,9 @@ impl Centre {
             Stage::WrapUp { since, .. } => Some(since),
             _ => None,
         };
-        if wrap_up_since.is_none() && outcome != Ending::Discarded {
+        // A block can be undone, so its thread can be reopened.
+        let is_blocked = state.blocked.get(contact.id.as_str()).is_some();
+        if wrap_up_since.is_none() && (outcome != Ending::Discarded || is_blocked) {
             self.remember_closed_thread(self.to_closed_thread(contact, &conversation));
         }
         let (ended, first_reply) =

@@ -175,10 +175,15 @@ impl Centre {
     }
 
     pub(super) fn close_conversations(&mut self, contacts: &[ContactId]) -> Outcome {
+        self.close_conversations_as(contacts, Ending::Removed)
+    }
+
+    /// Closes conversations. Those that are waiting or on offer get `outcome`.
+    fn close_conversations_as(&mut self, contacts: &[ContactId], outcome: Ending) -> Outcome {
         self.check_bulk(contacts)?;
         for id in contacts {
             if let Some(slots) = self.conversation_slots(id) {
-                self.remove_conversation(slots.contact, Ending::Removed, OfferEnd::Withdrawn);
+                self.remove_conversation(slots.contact, outcome, OfferEnd::Withdrawn);
             } else if let Some(mut thread) = self.features.conversations.pending.remove(id.as_str())
             {
                 (thread.parking, thread.since, thread.deadline) =
@@ -227,7 +232,12 @@ impl Centre {
             let customer = Label::new(&id)?;
             blocked.insert(BlockedSender { contact, customer, queue, since, sender });
         }
-        let reply = self.close_conversations(&contacts)?;
+        // `Removed` would count as a lost contact and lower the service level.
+        let outcome = match self.supports_level(crate::level::RELIABLE_INTAKE) {
+            true => Ending::Discarded,
+            false => Ending::Removed,
+        };
+        let reply = self.close_conversations_as(&contacts, outcome)?;
         // Otherwise the blocked sender would be listed as an unserved customer.
         let [contact] = contacts;
         if self.supports_level(crate::level::UNSERVED_CUSTOMERS)

@@ -30,7 +30,8 @@ pub struct QueueRow<'a> {
     pub offered: u32,
     /// The number of the queue's contacts that are with an agent, including those in wrap-up.
     pub connected: u32,
-    /// The number of waiting contacts whose ingress is disconnected.
+    /// The number of waiting contacts whose ingress is disconnected, including calls that await a
+    /// rescue or that an island may be serving.
     pub stranded: u32,
     /// The number of customers waiting in the queue whom no agent on duty can take now or within a
     /// minute.
@@ -122,7 +123,7 @@ impl Board {
         let mut counts = vec![QueueAccumulator::default(); self.queues.slots_max()];
         let by_id: BTreeMap<_, _> =
             self.queues.slots().map(|slot| (self.queue(slot).id(), slot)).collect();
-        for contact in self.customers() {
+        for contact in self.contacts().filter(|contact| contact.is_customer(self.rules)) {
             counts[contact.queue.index()].add(contact, self);
         }
         for agent in self.agents() {

@@ -41,7 +41,7 @@ const SPEC: ListSpec<SearchHit> = ListSpec {
             |text: &Option<String>| SortKey::Text(text.as_deref().unwrap_or_default().into());
         match column {
             1 => SortKey::Number(hit.arrived_ms.unwrap_or(0)),
-            2 => text(&hit.number),
+            2 => SortKey::Text(hit.address().unwrap_or_default().into()),
             3 => text(&hit.name),
             4 => text(&hit.queue),
             5 => text(&hit.agent),
@@ -72,7 +72,7 @@ pub(crate) fn listing<'a>(found: &'a FindOutput, place: &ListState, width: u16) 
                     .map(|ms| if has_date { found.format_time(ms) } else { clock_minutes(ms) })
                     .unwrap_or_default(),
             ),
-            cell(hit.number.as_deref().unwrap_or_default()),
+            cell(hit.address().unwrap_or_default()),
             cell(hit.name.as_deref().unwrap_or(unnamed)),
             cell(hit.queue.as_deref().unwrap_or_default()),
             cell(hit.agent.as_deref().unwrap_or_default()),

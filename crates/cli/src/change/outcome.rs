@@ -5,6 +5,7 @@ use acd::reply::Reply;
 use client::{ClientError, Committed};
 use i18n::{localise_static, tr};
 use serde::Serialize;
+use tonic::Code;
 
 use crate::failure::Failure;
 use crate::failure::client_error::localised_message;
@@ -51,7 +52,7 @@ pub(crate) struct Outcome {
 /// Why a command failed.
 #[derive(Clone, Debug, Serialize)]
 pub(crate) struct OutcomeError {
-    /// The rejection code. Empty if the failure was not a rejection.
+    /// The rejection code. Empty if the failure has none.
     pub code: String,
     pub message: String,
     /// The localised message.
@@ -113,6 +114,7 @@ impl Outcome {
         let (outcome, code) = match error {
             ClientError::Refused { code, .. } => ("refused", code.clone()),
             ClientError::NotPermitted { .. } => ("refused", "not-permitted".into()),
+            ClientError::Failed { code: Code::InvalidArgument, .. } => ("refused", String::new()),
             ClientError::Unknown { .. } => ("unknown", String::new()),
             _ => ("unavailable", String::new()),
         };
@@ -159,6 +161,14 @@ mod tests {
     use client::ClientError;
 
     use super::*;
+
+    #[test]
+    fn invalid_argument_is_a_rejection() {
+        let error = ClientError::Failed { code: Code::InvalidArgument, message: "add +380".into() };
+        let outcome = Outcome::failed(RequestId(1), &error);
+        assert_eq!(outcome.as_str(), "refused");
+        assert!(outcome.describe().ends_with(" (add +380)"), "{}", outcome.describe());
+    }
 
     #[test]
     fn unknown_outcome_names_its_request() {

@@ -95,14 +95,11 @@ impl Failure {
             ClientError::NotFound { .. } => {
                 (ErrorCode::NotFound, tr!("client-not-found"), tr!("client-not-found-remedy"))
             }
-            ClientError::Failed { code: Code::InvalidArgument, message } => {
-                return Self::new(
-                    ErrorCode::InvalidArgument,
-                    tr!("client-invalid-option"),
-                    localise_received(&sanitise(message)).into_owned(),
-                    tr!("client-invalid-option-remedy"),
-                );
-            }
+            ClientError::Failed { code: Code::InvalidArgument, .. } => (
+                ErrorCode::InvalidArgument,
+                tr!("client-invalid-option"),
+                tr!("client-invalid-option-remedy"),
+            ),
             ClientError::Failed { code: Code::DeadlineExceeded, .. } => {
                 return Self::new(
                     ErrorCode::Unavailable,
@@ -127,6 +124,9 @@ impl Failure {
 /// Returns an error's localised message. Text from a node is untrusted, so control characters are
 /// removed.
 pub(crate) fn localised_message(error: &ClientError) -> String {
+    if let ClientError::Failed { code: Code::InvalidArgument, message } = error {
+        return localise_received(&sanitise(message)).into_owned();
+    }
     match error.refusal() {
         Some(refused) => rejection_message(&refused),
         None => localise_received(&sanitise(&error.to_string())).into_owned(),

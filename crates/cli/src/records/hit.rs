@@ -3,6 +3,7 @@
 use std::borrow::Cow;
 
 use acd::customer_id::plain;
+use acd::features::conversations::CLAIMED_EMAIL_ATTRIBUTE;
 use i18n::{SearchTerm, text, tr};
 use proto::api::v1 as api;
 use serde::Serialize;
@@ -36,6 +37,9 @@ pub struct SearchHit {
     pub name: Option<String>,
     /// The customer's number or other id, if known.
     pub number: Option<String>,
+    /// The unverified e-mail address that a chat's visitor left.
+    #[serde(skip)]
+    pub claimed_email: Option<String>,
     /// The last queue, for a contact.
     pub queue: Option<String>,
     /// The last agent to handle the contact, if any.
@@ -67,8 +71,14 @@ impl SearchHit {
             channel: Some(channel.to_owned()),
             name: value("name"),
             number,
+            claimed_email: value(CLAIMED_EMAIL_ATTRIBUTE),
             ..Self::default()
         }
+    }
+
+    /// Returns the address or number at which the customer can be reached, or else their id.
+    pub fn address(&self) -> Option<&str> {
+        self.claimed_email.as_deref().or(self.number.as_deref())
     }
 
     /// Sets the contact's stage or outcome.

@@ -103,6 +103,7 @@ contact-dismissed-detail = from the list to call back; the audit log has the rea
 contact-follow-up-call = call { $number } from your phone
 contact-follow-up-mail = open an e-mail to { $address } in your workspace
 contact-follow-up-reopen = reopen the conversation in your workspace
+contact-follow-up-requested = requested: { $action }; the customer stays listed until they answer
 contact-follow-up-done = done: { $action }
 contact-follow-up-impossible = no closed contact { $contact } has a number, an address or a conversation
 outcome-left-flow = left the IVR

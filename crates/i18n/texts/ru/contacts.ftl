@@ -105,6 +105,7 @@ contact-dismissed-detail = из списка для обратного звон�
 contact-follow-up-call = позвонить на { $number } с вашего телефона
 contact-follow-up-mail = открыть письмо для { $address } на вашем рабочем месте
 contact-follow-up-reopen = возобновить переписку на вашем рабочем месте
+contact-follow-up-requested = запрос отправлен: { $action }; клиент остаётся в списке, пока не ответит
 contact-follow-up-done = выполнено: { $action }
 contact-follow-up-impossible = нет закрытого обращения { $contact } с номером, адресом или перепиской
 outcome-left-flow = выход из IVR

@@ -105,6 +105,7 @@ contact-dismissed-detail = зі списку для зворотного дзв�
 contact-follow-up-call = зателефонувати на { $number } з вашого телефону
 contact-follow-up-mail = відкрити лист до { $address } на вашому робочому місці
 contact-follow-up-reopen = відновити листування на вашому робочому місці
+contact-follow-up-requested = запит надіслано: { $action }; клієнт залишається у списку, доки не відповість
 contact-follow-up-done = виконано: { $action }
 contact-follow-up-impossible = немає закритого звернення { $contact } з номером, адресою чи листуванням
 outcome-left-flow = вихід з IVR

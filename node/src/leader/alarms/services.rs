@@ -100,7 +100,7 @@ fn service_alarm(
             (inbox.to_owned(), text, false)
         }
         ServiceKind::PbxFeature => {
-            (format!("{name}@{site}"), alarm::pbx_feature_failing(site, name), false)
+            (format!("{name}@{site}"), pbx_feature_text(site, name.as_str()), false)
         }
         ServiceKind::SentFolder => (name.to_string(), alarm::sent_folder_failing(name, why), false),
         // Many queues usually share one CRM.
@@ -118,8 +118,33 @@ fn service_alarm(
     id.zip(WantedAlarm::new(text, critical))
 }
 
+fn pbx_feature_text(site: &SiteId, feature: &str) -> String {
+    match feature.strip_prefix("trunk-options:") {
+        Some(trunk) => alarm::trunk_allows_transfers(trunk, site),
+        None if feature == "flow-transfer" => alarm::flow_transfer_rejected(site),
+        None if feature == "outbox" => alarm::outbox_failing(site),
+        None if feature == "caller-journal" => alarm::caller_journal_failing(site),
+        None => alarm::pbx_feature_failing(site, feature),
+    }
+}
+
 /// Truncates an ASCII id, so that long names cannot suppress the alarm.
 fn alarm_id(mut id: String) -> Option<AlarmId> {
     id.truncate(ALARM_ID_BYTES_MAX);
     AlarmId::new(&id).ok()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn pbx_feature_alarm_names_its_cause() {
+        let text = |feature| pbx_feature_text(&SiteId::new("kyiv").unwrap(), feature);
+        assert_eq!(text("trunk-options:tel"), "trunk tel at kyiv lets customers transfer agents");
+        assert!(text("flow-transfer").starts_with("a flow at kyiv transfers"));
+        assert!(text("outbox").ends_with("cannot store an opt-out or a flow's result"));
+        assert!(text("caller-journal").ends_with("cannot store unserved callers"));
+        assert_eq!(text("amd"), "the PBX at kyiv lacks amd");
+    }
 }

@@ -98,6 +98,19 @@ fn possible_island_raises_an_alarm_until_an_operator_rescues() {
 }
 
 #[test]
+fn queue_counts_a_possible_islands_caller_as_stranded() {
+    let mut s = centre();
+    enable_island_mode(&mut s);
+    dial(&mut s, "cut", 1, "kyiv");
+    s.lose("kyiv");
+    s.advance(Millis::minutes(10));
+    assert!(s.contact("cut").is_kept());
+    let board = s.centre.board();
+    let rows = board.queue_rows(None);
+    assert_eq!((rows[0].waiting, rows[0].stranded), (0, 1));
+}
+
+#[test]
 fn site_that_returns_without_its_pbx_is_rescued() {
     let mut s = centre();
     enable_island_mode(&mut s);

@@ -2,6 +2,7 @@
 
 use acd::channel::Channel;
 use acd::command::{ContactCommand, Enqueue};
+use acd::event_history::{HistoryEvent, SimpleEvent};
 use acd::features::do_not_call::{DoNotCallCommand, hash_number};
 use acd::features::restores::RestoreCommand;
 use acd::ids::{ImportId, Revision};
@@ -11,7 +12,7 @@ use acd::reply::Verdict;
 use acd::time::Millis;
 
 use super::rescue::{never_rescuing, rescuing_after};
-use super::{call_from, centre, dial, number, rescue, serve_all};
+use super::{call_from, centre, dial, has_event, number, rescue, serve_all};
 use crate::cluster::recovery::recovered;
 use crate::contacts::histories::restore;
 use crate::scene::*;
@@ -113,6 +114,25 @@ fn only_connector_cancels_the_rescue_only_with_the_original_call() {
         s.reattach("edge-kyiv", &["cut"]);
         assert_eq!((s.state("cut"), is_rescued(&s, "cut")), ("offered", !has_call));
     }
+}
+
+#[test]
+fn rescued_caller_keeps_their_wait_when_the_connector_returns() {
+    let mut s = rescuing_after(seconds(5));
+    dial(&mut s, "cut", 1, "kyiv");
+    for site in ["kyiv", "lviv", "dnipro"] {
+        s.detach(&format!("edge-{site}"), site);
+    }
+    s.add_ready_agent("anna", "kyiv", &[("billing", 1)]);
+    s.advance(seconds(30));
+    s.attach("edge-kyiv", "kyiv");
+    assert_eq!(s.state("cut"), "scheduled");
+    s.advance(RESCUE_GRACE);
+    // Reports restart a wait at this event.
+    assert!(!has_event(&s, "cut", &HistoryEvent::Plain(SimpleEvent::Due)));
+    s.connect("cut");
+    let today = s.centre.board().queue_rows(None)[0].metrics.today;
+    assert_eq!((today.answered, today.answered_in_target, today.wait_ms), (1, 0, 40_000));
 }
 
 #[test]

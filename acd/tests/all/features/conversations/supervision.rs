@@ -101,6 +101,22 @@ fn block_dismisses_the_sender_from_the_unserved_list() {
     }
 }
 
+#[test]
+fn blocked_spam_does_not_lower_the_service_level() {
+    let level = acd::level::RELIABLE_INTAKE;
+    for (level, expected) in [(level, (Outcome::Discarded, 0)), (level - 1, (Outcome::Removed, 1))]
+    {
+        let mut s = scene_at(level);
+        let (id, _) = post(&mut s, mail_with("t", "spam", &[("from", "spam@x.test")]));
+        s.apply_ok("olena", C::Block { contact: contact(&id), whole_sender: false });
+        let board = s.centre.board();
+        let offered: u32 = board.queue_rows(None).iter().map(|it| it.metrics.today.offered).sum();
+        assert_eq!((s.record(&id).outcome, offered), expected, "level {level}");
+        // The thread is still known.
+        s.apply_ok("olena", C::Block { contact: contact(&id), whole_sender: true });
+    }
+}
+
 /// Returns a mail in the thread `key` with the given attributes.
 fn mail_with(key: &str, text: &str, attributes: &[(&str, &str)]) -> C {
     let mut command = receive(Channel::Email, key, text);

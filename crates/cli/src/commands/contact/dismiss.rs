@@ -9,6 +9,7 @@ use acd::record::DISMISSALS_MAX;
 use clap::Args;
 use i18n::tr;
 use proto::api::v1 as api;
+use proto::stored::v1 as stored;
 use serde::Serialize;
 
 use crate::change::consent::{Confirmation, Consent};
@@ -21,7 +22,10 @@ use crate::failure::{CommandOutput, ErrorCode, Failure};
 use crate::options::values::parse_contact;
 use crate::options::{Options, ReadArgs};
 use crate::records::clock::{CentreClock, TimePoint, parse_time_point};
+use crate::records::hit::SearchHit;
+use crate::records::record::Record;
 use crate::terminal::Terminal;
+use crate::text::sanitise;
 
 /// The most entries that one run of `--before` dismisses.
 const ENTRIES_MAX: usize = 50_000;
@@ -46,15 +50,29 @@ struct DismissalPlan {
     contacts: BTreeMap<String, Vec<String>>,
     /// Whether older entries remain for another run.
     more: bool,
+    /// The customer's name and address, if a single contact was named.
+    #[serde(skip)]
+    customer: Option<String>,
 }
 
 impl DismissalPlan {
+    fn of_contact(closed: stored::ContactRecord) -> Self {
+        let Record { contact, attributes, .. } = Record::of(&closed);
+        let hit = SearchHit::contact(&closed.contact, &contact.channel.0, &attributes);
+        let known: Vec<_> = hit.name.as_deref().into_iter().chain(hit.address()).collect();
+        Self {
+            customer: (!known.is_empty()).then(|| known.join(", ")),
+            contacts: BTreeMap::from([(closed.queue, vec![closed.contact])]),
+            more: false,
+        }
+    }
+
     fn read(connection: &ClusterConnection, args: &ContactDismissArgs) -> Result<Self, Failure> {
         let mut plan = Self::default();
         if let Some(id) = &args.contact {
             let request = api::GetContactRequest { linearizable: true, contact: id.to_string() };
             if let Some(record) = connection.read(request)?.records.into_iter().next() {
-                plan.contacts.insert(record.queue, vec![record.contact]);
+                plan = Self::of_contact(record);
             }
         } else {
             let clock = CentreClock::of(connection, ReadArgs { linearizable: true })?;
@@ -95,7 +113,9 @@ impl Plan for DismissalPlan {
     fn text(&self) -> String {
         let mut consequences = vec![tr!("plan-irreversible").to_owned()];
         consequences.extend(self.more.then(|| tr!("contact-dismiss-more").to_owned()));
-        format!("{}\n{}", self.name(), format_outline(&[], &consequences))
+        let customer = self.customer.as_ref().map(|it| format!(" ({})", sanitise(it)));
+        let outline = format_outline(&[], &consequences);
+        format!("{}{}\n{outline}", self.name(), customer.unwrap_or_default())
     }
 
     fn inspect_command(&self) -> String {
@@ -138,4 +158,22 @@ pub(super) fn run(
         }
         Ok(None)
     })
+}
+
+#[cfg(test)]
+mod tests {
+    use prost::Message;
+
+    use super::*;
+
+    #[test]
+    fn plan_names_the_customer() {
+        let items = [("from", "web-1"), ("name", "Ann"), ("claimed_email", "ann@example.com")]
+            .map(|(name, value)| stored::Attribute { name: name.into(), value: value.into() })
+            .to_vec();
+        let attributes = stored::Attributes { items }.encode_to_vec().into();
+        let record = stored::ContactRecord { attributes, ..Default::default() };
+        let text = DismissalPlan::of_contact(record).text();
+        assert!(text.contains("(Ann, ann@example.com)\n"), "{text}");
+    }
 }

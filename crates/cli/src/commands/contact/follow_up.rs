@@ -115,6 +115,10 @@ struct FollowUpReport {
 impl Printable for FollowUpReport {
     fn table(&self) -> String {
         match self.done {
+            // The connector has yet to ring the user's phone.
+            true if self.action == "call" => {
+                format!("{}\n", tr!("contact-follow-up-requested", action = self.description))
+            }
             true => format!("{}\n", tr!("contact-follow-up-done", action = self.description)),
             false => format!("{}\n", self.description),
         }
@@ -162,6 +166,13 @@ mod tests {
     use prost::Message;
 
     use super::*;
+
+    #[test]
+    fn call_is_reported_as_requested() {
+        let (action, description) = FollowUp::Call(PhoneNumber::new("100").unwrap()).describe();
+        let text = FollowUpReport { contact: "c".into(), action, done: true, description }.table();
+        assert!(text.starts_with("requested: call 100 from your phone"), "{text}");
+    }
 
     #[test]
     fn action_follows_from_the_channel() {

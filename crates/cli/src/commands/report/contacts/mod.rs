@@ -9,7 +9,9 @@ mod script_columns;
 use std::io::Write;
 use std::mem;
 
+use acd::features::conversations::CLAIMED_EMAIL_ATTRIBUTE;
 use acd::features::ivr::PATH_ATTRIBUTE;
+use acd::features::voicemail::DURATION_ATTRIBUTE;
 use acd::ids::{AgentId, CampaignId, QueueId, SiteId};
 use acd::text::Notes;
 use acd::time::Millis;
@@ -330,10 +332,25 @@ impl RecordRow {
         until.saturating_sub(contact.entered_queue_ms)
     }
 
-    /// Returns the human-readable outcome.
+    fn attribute(&self, name: &str) -> Option<&str> {
+        Some(self.record.attributes.iter().find(|it| it.name == name)?.value.as_str())
+    }
+
+    /// Returns the address or number at which the customer can be reached, or else their id.
+    fn address(&self) -> Option<&str> {
+        self.attribute(CLAIMED_EMAIL_ATTRIBUTE).or(self.number.as_deref())
+    }
+
+    /// Returns the human-readable outcome. A completed voicemail is not "handled", because its
+    /// caller may await a call.
     fn outcome_text(&self) -> String {
+        let ClosedContact { channel, outcome, .. } = &self.record.contact;
+        let is_completed_voicemail = channel.0 == "message"
+            && outcome.0 == "handled"
+            && self.attribute(DURATION_ATTRIBUTE).is_some();
         match self.record.has_left_flow() {
             true => tr!("outcome-left-flow").to_owned(),
+            false if is_completed_voicemail => tr!("voicemail-kind").to_owned(),
             false => text(&self.record.contact.outcome.0).into_owned(),
         }
     }
@@ -484,7 +501,7 @@ impl ContactRecords {
                 self.format_interval(recorded),
                 self.clock.text(recorded.record.contact.closed_ms),
                 self.clock.text(recorded.record.contact.closed_ms),
-                recorded.number.clone().unwrap_or_default(),
+                recorded.address().unwrap_or_default().to_owned(),
                 recorded.customer.clone().unwrap_or_default(),
                 recorded.record.contact.queue.clone(),
                 duration(recorded.waited_ms()),
@@ -497,7 +514,7 @@ impl ContactRecords {
                 String::new(),
                 String::new(),
                 String::new(),
-                live.number.clone().unwrap_or_default(),
+                live.address().unwrap_or_default().to_owned(),
                 live.name.clone().unwrap_or_default(),
                 live.queue.clone().unwrap_or_default(),
                 live.waited_ms.map(duration).unwrap_or_default(),
@@ -553,5 +570,42 @@ impl Printable for ContactRecords {
         let period = self.period.filter(|period| !self.to_call_back || period.from_ms > 0);
         let period = period.map(|period| period_footer(period, &self.clock));
         text + &period.unwrap_or_else(|| self.clock.zone_footer()) + &self.freshness.footer()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use prost::Message;
+
+    use super::*;
+
+    fn handled(channel: stored::Channel, items: &[(&str, &str)]) -> RecordRow {
+        let attribute = |(name, value): &(&str, &str)| stored::Attribute {
+            name: (*name).to_owned(),
+            value: (*value).to_owned(),
+        };
+        let items = items.iter().map(attribute).collect();
+        let record = stored::ContactRecord {
+            channel: channel.into(),
+            outcome: stored::Outcome::Handled.into(),
+            attributes: stored::Attributes { items }.encode_to_vec().into(),
+            ..Default::default()
+        };
+        RecordRow::of(api::RecordedContact { record: Some(record), ..Default::default() }).unwrap()
+    }
+
+    #[test]
+    fn chat_is_listed_with_its_visitors_address() {
+        let items = [("from", "web-1"), ("claimed_email", "ann@example.com")];
+        let row = handled(stored::Channel::Chat, &items);
+        assert_eq!(row.address(), Some("ann@example.com"));
+        assert_eq!(row.search_hit().address(), Some("ann@example.com"));
+    }
+
+    #[test]
+    fn completed_voicemail_is_not_listed_as_handled() {
+        let voicemail = handled(stored::Channel::Message, &[("voicemail", "12")]);
+        assert_eq!(voicemail.outcome_text(), "voicemail");
+        assert_eq!(handled(stored::Channel::Message, &[]).outcome_text(), "handled");
     }
 }
