@@ -7,7 +7,7 @@ import {changeRows} from '../../app/screens/admin/config/fields.js'
 import {merge} from '../../app/screens/admin/config/merge.js'
 import {suggestId} from '../../app/screens/admin/config/model.js'
 import {parseHours, summariseWeek} from '../../app/screens/admin/config/values.js'
-import {primaryThreshold} from '../../app/screens/admin/queues/thresholds.js'
+import {describeTarget} from '../../app/screens/admin/queues/thresholds.js'
 
 test('a merge keeps the changes of both users', () => {
   const base = {name: 'A', holidays: ['1', '2'], weekly: {mon: ['a'], tue: ['a']}, key: '1'}
@@ -59,14 +59,8 @@ test('changed thresholds are described by channel', () => {
   assert.match(after, /^E-mail: 8\shr?s?; Messaging: 90\smins?$/)
 })
 
-test('a queue is listed with the threshold of its primary channel', () => {
-  for (const [channels, within, thresholds, expected] of [
-    [['email', 'voice'], '20s', {email: '8h'}, '20s'],
-    [['email', 'chat'], '20s', undefined, '20s'],
-    [['email', 'message'], '20s', undefined, '4h'],
-    [['email'], '20s', undefined, '24h'],
-    [['email'], '1h', undefined, '1h'],
-    [['email'], '1h', {email: '8h'}, '8h'],
-  ])
-    assert.equal(primaryThreshold({channels, target: {within}, thresholds}), expected, String(channels))
+test('a queue is listed with the target that the cluster applies', () => {
+  const queues = [{queue: 'help', target: {percent: 80, within_ms: 86_400_000}}]
+  assert.match(describeTarget(queues, 'help'), /80.*24\shr?s?/)
+  assert.equal(describeTarget(queues, 'other'), '–')
 })

@@ -8,7 +8,7 @@ import {store} from '../../app/core/store.js'
 import {amend, describeOutcome} from '../../app/screens/contacts/contact.js'
 import {contactsCsv} from '../../app/screens/contacts/csv.js'
 import {Search} from '../../app/screens/contacts/search.js'
-import {dialUrl, writeUrl} from '../../app/screens/contacts/unserved.js'
+import {dialUrl, readInterruptions, writeUrl} from '../../app/screens/contacts/unserved.js'
 import {Directory} from '../../app/screens/reports/directory.js'
 import {Refusal} from '../../link.js'
 
@@ -53,6 +53,13 @@ function servePages(count, contactsOf, {knowsExport = true} = {}) {
   }
   return queries
 }
+
+test('the list to call back includes the talking callers of a lost site', async () => {
+  const alarms = [{id: 'site-lost:lviv'}, {id: 'callers-interrupted:lviv'}]
+  const contacts = ['stranded', 'connected', 'wrap-up'].map(state => ({contact: state, channel: 'voice', state}))
+  globalThis.fetch = async url => Response.json(new URL(url).pathname.endsWith('/sites') ? {alarms} : {contacts})
+  assert.deepEqual(await readInterruptions(), [{site: 'lviv', callers: ['stranded', 'connected']}])
+})
 
 test('an export has one field per column, whole notes and the time of the centre', () => {
   const [headings, cells] = contactsCsv([CONTACT], directory)

@@ -19,7 +19,15 @@ import {contactsCsv} from './csv.js'
 import {openRecord} from './record.js'
 import {Search} from './search.js'
 import {contactTable} from './table.js'
-import {dismiss, playButton, reachButton, strandedBanners} from './unserved.js'
+import {
+  dismiss,
+  interruptionBanner,
+  playButton,
+  reachButton,
+  readInterruptions,
+  reviewCallers,
+  strandedBanners,
+} from './unserved.js'
 
 /** The API takes 200 bytes, and Cyrillic letters have two each. */
 const TEXT_LENGTH_MAX = 100
@@ -87,9 +95,13 @@ function filterBar({filters, team, period, directory}, signal) {
 /** @param {Search} search */
 const rangeOf = ({filters, period}) => !filters.call_back && formatRange(period)
 
-/** @param {Search} search */
-const notices = ({isIncomplete, deletedBefore, stranded, directory}) => [
-  ...strandedBanners(stranded, directory),
+/** @param {Search} search @param {(site: string) => unknown} onReview */
+const notices = ({isIncomplete, deletedBefore, stranded, interruptions, directory}, onReview) => [
+  ...interruptions.map(interruption => interruptionBanner(interruption, directory, onReview)),
+  ...strandedBanners(
+    stranded.filter(({site}) => !interruptions.some(it => it.site === site)),
+    directory,
+  ),
   isIncomplete && banner({tone: 'warn', title: t('reports-incomplete'), detail: t('reports-incomplete-detail')}),
   deletedBefore && banner({title: t('contacts-deleted', {date: formatDate(deletedBefore)})}),
 ]
@@ -120,6 +132,13 @@ export async function mount({root, toolbar, signal, user, onLocation}) {
     render()
     toast(t('contacts-dismissed'))
   }
+  async function showInterruptions() {
+    const own = search
+    own.interruptions = await readInterruptions()
+    if (search === own && !signal.aborted) patch(banners, notices(own, review))
+  }
+  /** @param {string} site */
+  const review = site => reviewCallers({user, signal}, site).then(showInterruptions).catch(toastError)
   const subbar = h('div', {class: 'subbar'})
   const filters = h('div', {class: 'filters contacts__filters'})
   const banners = h('div', {class: 'stack contacts__banners'})
@@ -137,7 +156,7 @@ export async function mount({root, toolbar, signal, user, onLocation}) {
     const count = t(next ? 'contacts-count-more' : 'contacts-count', {count: formatNumber(contacts.length)})
     const summary = joinParts([next !== undefined && count, rangeOf(search), timeZone()])
     patch(head, h('h2', null, titleOf(search)), h('small', {role: 'status'}, summary))
-    patch(banners, notices(search))
+    patch(banners, notices(search, review))
     table.rows = contacts
     table.hidden = !contacts.length
     const more =
@@ -163,7 +182,10 @@ export async function mount({root, toolbar, signal, user, onLocation}) {
     if (reading === own) return
     reading = own
     list.ariaBusy = 'true'
-    if (own.next === undefined) render(loadingState())
+    if (own.next === undefined) {
+      render(loadingState())
+      if (own.filters.call_back) showInterruptions().catch(toastError)
+    }
     const isWanted = () => search === own && !signal.aborted
     const failure = await own.readMore(isWanted).catch(error => errorState(error, readMore))
     if (!isWanted()) return

@@ -36,6 +36,8 @@ export class Search {
   next
   /** Unserved customers who still wait at an unreachable site. @type {import('./unserved.js').StrandedContact[]} */
   stranded = []
+  /** @type {import('./unserved.js').Interruption[]} */
+  interruptions = []
   isIncomplete = false
   /** @type {string | null} */
   deletedBefore = null

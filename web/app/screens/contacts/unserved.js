@@ -3,15 +3,18 @@ import {openDialog} from '../../components/dialog.js'
 import {field} from '../../components/field.js'
 import {openVoicemail} from '../../components/voicemail.js'
 import {banner, button} from '../../components/widgets.js'
-import {change} from '../../core/api.js'
+import {change, get} from '../../core/api.js'
 import {formatPhone, isolate, joinParts} from '../../core/format.js'
 import {t} from '../../core/i18n.js'
+import {customerLabel} from '../dashboard/actions/waiting-contact.js'
+import {interruptedSite, listCallers, openRescue} from '../dashboard/rescue.js'
 import {addressOf, customerName, isVoicemail} from './contact.js'
 
 /**
  * @typedef {import('./contact.js').ListedContact} ListedContact
  * @typedef {import('../reports/directory.js').Directory} Directory
  * @typedef {{contact: string, queue: string, site: string, customer: string | null}} StrandedContact
+ * @typedef {{site: string, callers: string[]}} Interruption A lost site's waiting and talking callers.
  */
 
 /** Returns whether the contact is a messenger's thread, whose user id may look like a phone number. @param {ListedContact} contact */
@@ -70,6 +73,36 @@ export const dismiss = (contact, signal) =>
         queue: contact.queue,
         reason: new FormData(form).get('reason'),
       }),
+  })
+
+/** Returns the sites whose callers await an operator's rescue. @returns {Promise<Interruption[]>} */
+export async function readInterruptions() {
+  /** @type {{alarms: {id: string}[]}} */
+  const {alarms} = await get('/v1/sites')
+  const sites = alarms.flatMap(alarm => interruptedSite(alarm) ?? [])
+  return Promise.all(
+    sites.map(async site => ({
+      site,
+      callers: (await listCallers(site)).map(({contact, attributes}) =>
+        customerLabel({contact, attributes: attributes ?? {}}),
+      ),
+    })),
+  )
+}
+
+/** Opens the dashboard's rescue dialog. @param {Omit<Parameters<typeof openRescue>[0], 'live'>} context @param {string} site */
+export async function reviewCallers(context, site) {
+  const [{queues}, {sites}] = await Promise.all([get('/v1/queues'), get('/v1/sites')])
+  await openRescue({...context, live: {current: {queues, sites}}}, site)
+}
+
+/** @param {Interruption} interruption @param {Directory} directory @param {(site: string) => unknown} onReview */
+export const interruptionBanner = ({site, callers}, directory, onReview) =>
+  banner({
+    tone: 'bad',
+    title: t('contacts-interrupted', {site: isolate(directory.name('site', site)), count: callers.length}),
+    detail: joinParts(callers.map(caller => isolate(caller))),
+    actions: button(t('dashboard-rescue-review'), {onclick: () => onReview(site)}),
   })
 
 /** @param {StrandedContact[]} stranded @param {Directory} directory */

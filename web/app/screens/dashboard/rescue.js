@@ -10,6 +10,7 @@ import {customerLabel} from './actions/waiting-contact.js'
 import {queueName, siteName} from './centre.js'
 
 /** @typedef {import('../../api-types.js').Contact} Contact */
+/** @typedef {import('./centre.js').Centre} Centre */
 
 const PAGE_SIZE = 1000
 
@@ -23,7 +24,7 @@ const isCaller = ({channel, state, waits_as}) =>
   (waits_as ?? channel) !== 'callback'
 
 /** @param {string} site @returns {Promise<Contact[]>} */
-async function listCallers(site) {
+export async function listCallers(site) {
   const callers = []
   let cursor
   do {
@@ -35,11 +36,14 @@ async function listCallers(site) {
   return callers
 }
 
-/** @param {import('./centre.js').Centre} centre @param {Contact} caller */
+/** @param {Pick<Centre, 'queues'>} centre @param {Contact} caller */
 export const describeCaller = (centre, {contact, attributes, queue}) =>
   joinParts([customerLabel({contact, attributes: attributes ?? {}}), queue && queueName(centre, queue)])
 
-/** @param {import('./index.js').ActionContext} context @param {string} site */
+/**
+ * @param {Pick<import('./index.js').ActionContext, 'user' | 'signal'> & {live: {current: Pick<Centre, 'queues' | 'sites'>}}} context
+ * @param {string} site
+ */
 export async function openRescue({live, user, signal}, site) {
   const callers = await listCallers(site)
   const rows = callers.map(caller => h('li', null, describeCaller(live.current, caller)))

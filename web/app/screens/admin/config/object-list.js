@@ -83,9 +83,10 @@ export function objectCard({kind, icon, columns}, config, user, select) {
 /**
  * @param {import('../section.js').SectionContext} context
  * @param {KindView[]} views
+ * @param {() => Promise<Config>} [load] Runs at the start, and after each change.
  */
-export async function mountObjectLists({page, signal, user, onLocation}, views) {
-  let config = await loadConfig()
+export async function mountObjectLists({page, signal, user, onLocation}, views, load = loadConfig) {
+  let config = await load()
   let query = new URLSearchParams()
   let drawer = new AbortController()
   signal.addEventListener('abort', () => drawer.abort())
@@ -122,7 +123,7 @@ export async function mountObjectLists({page, signal, user, onLocation}, views) 
       showDrawer()
     }
     const onSaved = async () => {
-      config = await loadConfig()
+      config = await load()
       editors.delete(key)
       if (signal.aborted) return
       select({})

@@ -1,18 +1,22 @@
 // Administration of queues.
 
 import {badge} from '../../../components/widgets.js'
+import {get} from '../../../core/api.js'
 import {h} from '../../../core/dom.js'
 import {formatNumber} from '../../../core/format.js'
 import {t} from '../../../core/i18n.js'
-import {nameIn} from '../config/model.js'
+import {loadConfig, nameIn} from '../config/model.js'
 import {mountObjectLists} from '../config/object-list.js'
-import {formatDurationText} from '../config/values.js'
 import {loadPrompts} from '../prompts/api.js'
 import {queueForm} from './form.js'
-import {primaryThreshold, THRESHOLDS_LEVEL} from './thresholds.js'
+import {describeTarget} from './thresholds.js'
 
-/** @type {import('../config/object-list.js').KindView['columns']} */
-function columns(config) {
+/**
+ * @param {import('../config/model.js').Config} config
+ * @param {import('../../../api-types.js').Queue[]} queues
+ * @returns {import('../config/object-list.js').Column[]}
+ */
+function queueColumns(config, queues) {
   /** @type {Map<string, number>} */
   const agents = new Map()
   for (const id of config.agents.flatMap(({entry}) => Object.keys(entry.queues ?? {}))) {
@@ -35,10 +39,7 @@ function columns(config) {
     {
       id: 'target',
       label: t('config-field-target-percent'),
-      cell(entry) {
-        const within = config.feature_level >= THRESHOLDS_LEVEL ? primaryThreshold(entry) : entry.target.within
-        return t('config-target', {percent: entry.target.percent, time: formatDurationText(within)})
-      },
+      cell: entry => describeTarget(queues, entry.id),
     },
     {
       id: 'strategy',
@@ -65,5 +66,14 @@ export async function mount(context) {
   )
   /** @type {import('../config/object-list.js').KindView['buildForm']} */
   const buildForm = (entry, config) => queueForm(entry, config, prompts)
-  return mountObjectLists(context, [{kind: 'queue', icon: 'contacts', columns, buildForm}])
+  /** @type {import('../../../api-types.js').Queue[]} */
+  let queues = []
+  async function load() {
+    const config = await loadConfig()
+    queues = (await get('/v1/queues')).queues
+    return config
+  }
+  /** @type {import('../config/object-list.js').KindView['columns']} */
+  const columns = config => queueColumns(config, queues)
+  return mountObjectLists(context, [{kind: 'queue', icon: 'contacts', columns, buildForm}], load)
 }

@@ -1,9 +1,10 @@
 // The queue form's service-level thresholds for chat, e-mail and messages.
 
 import {field} from '../../../components/field.js'
+import {formatNumber} from '../../../core/format.js'
 import {t} from '../../../core/i18n.js'
 import {formSection} from '../config/form.js'
-import {durationMs} from '../config/values.js'
+import {durationMs, formatDurationText} from '../config/values.js'
 import {inputValue} from '../section.js'
 
 export const THRESHOLDS_LEVEL = 7
@@ -11,21 +12,6 @@ const HOUR_MS = 3_600_000
 /** The unit of each channel's input, in milliseconds. */
 const UNITS = Object.entries({chat: 1000, message: HOUR_MS, email: HOUR_MS})
 const DURATION_MAX_MS = 400 * 24 * HOUR_MS
-
-const DEFAULT_CALL_THRESHOLD_MS = 20_000
-/** @type {Record<string, string>} */
-const DEFERRED_DEFAULTS = {message: '4h', email: '24h'}
-
-/**
- * Returns the threshold of a queue's primary channel, by the rules of `acd`'s `Queue::target`.
- * @param {Record<string, any>} queue The queue's entry in `centre.toml`.
- * @returns {string}
- */
-export function primaryThreshold({channels, target: {within}, thresholds}) {
-  const primary = ['voice', 'callback', 'chat', 'message', 'email'].find(it => channels.includes(it)) ?? 'voice'
-  const isDefault = durationMs(within) === DEFAULT_CALL_THRESHOLD_MS
-  return thresholds?.[primary] ?? (isDefault ? DEFERRED_DEFAULTS[primary] : undefined) ?? within
-}
 
 /** @param {Record<string, string | undefined>} [thresholds] */
 export function thresholdsSection(thresholds = {}) {
@@ -42,6 +28,17 @@ export function thresholdsSection(thresholds = {}) {
     })
   })
   return formSection(t('config-thresholds'), {hint: t('config-thresholds-hint')}, ...fields)
+}
+
+/**
+ * Describes the service-level target of a queue's primary channel.
+ * @param {import('../../../api-types.js').Queue[]} queues
+ * @param {string} id
+ */
+export function describeTarget(queues, id) {
+  const target = queues.find(({queue}) => queue === id)?.target
+  if (!target) return formatNumber(null)
+  return t('config-target', {percent: target.percent, time: formatDurationText(`${target.within_ms}ms`)})
 }
 
 /** Returns the entered thresholds, or `undefined` if all have their defaults. @param {HTMLFormElement} form */

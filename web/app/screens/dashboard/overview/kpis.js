@@ -91,8 +91,7 @@ export const hiddenBacklogTile = () => ({
 })
 
 /**
- * Describes the callers that the number of waiting contacts omits, if there are any. Queues do not count the callers of a
- * site that may be an island, not even as stranded.
+ * Describes the callers that the number of waiting contacts omits, if there are any.
  * @param {KpiInputs['queues']} queues
  * @param {KpiInputs['centre']['alarms']} alarms
  */
