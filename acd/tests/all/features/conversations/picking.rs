@@ -104,6 +104,7 @@ fn queue_counts(s: &Scene) -> [u32; 3] {
 fn reopened_mail_is_not_offered_or_answered_from_level_7() {
     for (level, counts, is_visit) in [(6, [2, 2, 2], true), (7, [1, 1, 2], false)] {
         let (mut s, first) = answered_at(level, Channel::Email);
+        s.advance(seconds(1)); // Interval statistics begin after the bootstrap's instant.
         s.apply_ok("anna", reply(&s, &first, "done", Some(1)));
         s.complete(&first);
         s.apply_ok("anna", pick(&first));
@@ -116,7 +117,9 @@ fn reopened_mail_is_not_offered_or_answered_from_level_7() {
 
 #[test]
 fn resumed_mail_is_offered_only_after_a_transfer() {
-    let (mut s, pending) = parked();
+    let (mut s, pending) = answered(Channel::Email);
+    s.advance(seconds(1)); // Interval statistics begin after the bootstrap's instant.
+    s.apply_ok("anna", parking(&s, &pending, Millis::days(1), false));
     s.apply_ok("anna", pick(&pending));
     let id = open_contact(&s).unwrap();
     s.not_ready("anna", "lunch");
