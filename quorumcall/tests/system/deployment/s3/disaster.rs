@@ -102,7 +102,8 @@ fn centre_is_rebuilt_with_one_command_after_losing_all_sites() {
         processes.push(site.start(&[&join[..], &site.ports()].concat()));
     }
     main.run("config owner file --all --yes --reason test");
-    fs::write(main.home.path().join("centre.toml"), INTEGRATIONS).unwrap();
+    let centre = main.run("config export") + INTEGRATIONS;
+    fs::write(main.home.path().join("centre.toml"), centre).unwrap();
     main.run("apply -f centre.toml --yes --reason test");
     let [revoked, valid] = ["crm", "wallboard"]
         .map(|name| main.run(&format!("identity key add {name} --name test")).trim().to_owned());
