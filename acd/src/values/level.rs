@@ -335,3 +335,10 @@ pub const AUTOMATIC_BACKUPS: u32 = 7;
 /// The feature level from which the cluster chooses holders of recordings, and the removal of a node
 /// waits for their last copy.
 pub const DEFAULT_HOLDERS: u32 = 7;
+/// The feature level from which a conversation that an agent starts, reopens or resumes counts as
+/// neither offered nor answered.
+pub const AGENT_INITIATED: u32 = 7;
+/// The feature level from which an agent who logs in by phone is offered only calls.
+pub const VOICE_ONLY_SESSIONS: u32 = 7;
+/// The feature level from which an agent's time is split among the intervals that it spans.
+pub const SPLIT_AGENT_TIME: u32 = 7;

@@ -4628,8 +4628,8 @@ pub struct ReportRow {
     /// For agents, time with a lost session.
     #[prost(uint64, tag = "6")]
     pub unreachable_ms: u64,
-    /// For agents, time with at least one contact, counted when the activity changes, as on
-    /// dashboards. This field and `available_ms` cover all channels, and are 0 for periods recorded by
+    /// For agents, time with at least one contact; below feature level 7, counted when the activity
+    /// changes. This field and `available_ms` cover all channels, and are 0 for periods recorded by
     /// releases without them.
     #[prost(uint64, tag = "7")]
     pub handling_ms: u64,
@@ -17444,7 +17444,7 @@ pub struct ExportSafeguardsRequest {
     /// An earlier response's `next_erasure_time`. The safeguards then have only erasure times.
     #[prost(bytes = "bytes", optional, tag = "3")]
     pub erasure_times_from: ::core::option::Option<::prost::bytes::Bytes>,
-    /// Whether to return `file_key`. From feature level 7, a node without the CA key then fails with UNAVAILABLE.
+    /// Whether to return `file_key`. If the cluster has a recovery key, a node without the CA key then fails with UNAVAILABLE.
     #[prost(bool, tag = "4")]
     pub with_file_key: bool,
 }
@@ -17462,7 +17462,7 @@ pub struct ExportSafeguardsResponse {
     /// The cursor for the erasure times that complete the safeguards. Absent if there are no more.
     #[prost(bytes = "bytes", optional, tag = "4")]
     pub next_erasure_time: ::core::option::Option<::prost::bytes::Bytes>,
-    /// Present if it was requested, from feature level 7.
+    /// Present if it was requested, from feature level 7, unless the cluster has no recovery key.
     #[prost(message, optional, tag = "5")]
     pub file_key: ::core::option::Option<FileKey>,
 }

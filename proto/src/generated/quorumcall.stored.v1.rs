@@ -6383,6 +6383,8 @@ pub enum Plain {
     InIvr = 21,
     /// The record is an island's conversation with a customer whose contact the cluster also handled. Since feature level 6.
     IslandConversation = 22,
+    /// An agent started, reopened or resumed the conversation, so the next answer ends no wait. Since feature level 7.
+    AgentInitiated = 23,
 }
 impl Plain {
     /// String value of the enum field names used in the ProtoBuf definition.
@@ -6414,6 +6416,7 @@ impl Plain {
             Self::RefusedToCarrier => "PLAIN_REFUSED_TO_CARRIER",
             Self::InIvr => "PLAIN_IN_IVR",
             Self::IslandConversation => "PLAIN_ISLAND_CONVERSATION",
+            Self::AgentInitiated => "PLAIN_AGENT_INITIATED",
         }
     }
     /// Creates an enum from field names used in the ProtoBuf definition.
@@ -6442,6 +6445,7 @@ impl Plain {
             "PLAIN_REFUSED_TO_CARRIER" => Some(Self::RefusedToCarrier),
             "PLAIN_IN_IVR" => Some(Self::InIvr),
             "PLAIN_ISLAND_CONVERSATION" => Some(Self::IslandConversation),
+            "PLAIN_AGENT_INITIATED" => Some(Self::AgentInitiated),
             _ => None,
         }
     }
@@ -7426,6 +7430,9 @@ pub struct SessionPhone {
     /// Whether the agent works phone-only.
     #[prost(bool, tag = "2")]
     pub alone: bool,
+    /// Whether a connector holds the session, so that the agent can take only calls. Since feature level 7.
+    #[prost(bool, tag = "3")]
+    pub lacks_desktop: bool,
 }
 /// The wrap-up of a contact that the agent transferred.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]

@@ -11,6 +11,7 @@ pub mod credentials;
 mod drill_schedules;
 mod drills;
 mod elevations_and_alarms;
+mod holders;
 mod incidents;
 pub mod ivr;
 pub mod phone_access;
