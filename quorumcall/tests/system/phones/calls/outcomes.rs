@@ -68,9 +68,11 @@ fn caller_gets_announcement_survey_and_fallback_without_connector() {
         call.hang_up();
         connector.wait_for_any_log("NpsReceived(1)");
 
-        let call = kyiv.caller("bob").call("699");
+        let customer = kyiv.caller("+380671110001");
+        let call = customer.call("699");
         call.until_hears("vm-nobodyavail").await;
         call.hang_up();
+        call.until_ended().await;
         centre.cli().watch_until(&["report", "contacts", "--call-back"], |json| {
             json["contacts"][0]["outcome"] == "lost-ingress"
         });

@@ -68,7 +68,8 @@ fn callers_hear_the_prompts_in_order_even_on_an_island() {
         connector.wait_for_log(DOWNLOADED);
         let (anna, ann) = (kyiv.phone("anna"), kyiv.caller("ann"));
 
-        let call = ann.call("600");
+        let customer = kyiv.caller("+380671110001");
+        let call = customer.call("600");
         call.until_hears("storm").await;
         call.hang_up();
         centre.cli().watch_until(&["report", "contacts", "--call-back"], |json| {
