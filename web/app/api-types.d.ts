@@ -344,17 +344,17 @@ export type BackupAdvice = {
 
 /** The backups in one location. */
 export type BackupLocation = {
-  /** Why that check failed, in English. */
+  /** Why that check failed, as human-readable text. */
   check_error: string | null
   /** When the latest restore check ended. */
   checked_ms: number | null
   /** The number of backups. Null until the location has been reported. */
   count: number | null
-  /** Why the latest attempt produced no backup, in English. */
+  /** Why the latest attempt produced no backup, as human-readable text. */
   error: string | null
   /** Whether the newest backup lacks records that no node had. */
   is_incomplete: boolean
-  /** Why that list is outdated, in English. */
+  /** Why that list is outdated, as human-readable text. */
   list_error: string | null
   /** When the list of erasures, objections and revocations was last written. */
   list_ms: number | null
@@ -2138,7 +2138,7 @@ export type EncodingAccount = {
 export type ErasureList = {
   /** Number of erased IDs. Each form of a phone number counts separately. */
   count: number
-  /** The contents of the file for `quorumcall node restore --erased`. */
+  /** The contents of the file for `quorumcall node restore --erased`. From feature level 7, it is encrypted with the recovery key, if the cluster has one. */
   file: string
 }
 
