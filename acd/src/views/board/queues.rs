@@ -9,6 +9,7 @@ use crate::agent::Presence;
 use crate::config::ServiceTarget;
 use crate::contact::{Contact, QueuePosition, Stage};
 use crate::ids::{CalendarId, QueueId};
+use crate::level;
 use crate::metrics::{Block, OutgoingCounters, QueueCounters};
 use crate::queue::Queue;
 use crate::time::{LogTime, Millis};
@@ -123,7 +124,10 @@ impl Board {
         let mut counts = vec![QueueAccumulator::default(); self.queues.slots_max()];
         let by_id: BTreeMap<_, _> =
             self.queues.slots().map(|slot| (self.queue(slot).id(), slot)).collect();
-        for contact in self.contacts().filter(|contact| contact.is_customer(self.rules)) {
+        let counts_kept = self.rules >= level::DEFAULT_RESCUE;
+        let is_counted =
+            |it: &&Contact| it.is_customer(self.rules) && (counts_kept || !it.is_kept());
+        for contact in self.contacts().filter(is_counted) {
             counts[contact.queue.index()].add(contact, self);
         }
         for agent in self.agents() {

@@ -36,6 +36,7 @@ pub(super) struct ReportInputs {
     /// The time that each agent has spent in their current activity.
     pub times: Vec<(AgentId, AgentTime)>,
     pub now: LogTime,
+    pub feature_level: u32,
     /// Interval statistics that have not been recorded yet.
     pub pending_stats: Arc<IntervalStats>,
 }
@@ -45,7 +46,10 @@ impl ReportInputs {
     pub fn unrecorded(&self) -> Report {
         let mut report = Report::new(self.subject, self.time.clone(), self.scale.clone());
         self.states.iter().for_each(|state| report.add(state));
-        self.times.iter().for_each(|(agent, time)| report.add_span(agent, self.now, *time));
+        // An open span counts where it will be recorded, so that its end changes no past interval.
+        let is_split = self.feature_level >= acd::level::SPLIT_AGENT_TIME;
+        let add = if is_split { Report::add_span } else { Report::add_time };
+        self.times.iter().for_each(|(agent, time)| add(&mut report, agent, self.now, *time));
         report.add_tally(&self.pending_stats);
         report
     }

@@ -112,7 +112,8 @@ impl StateFork {
         }
         let scale = ReportSpec { targets: self.targets.clone(), ..spec };
         let pending_stats = self.pending_stats.clone();
-        ReportInputs { subject, time, scale, states, times, now, pending_stats }
+        let feature_level = self.board.version();
+        ReportInputs { subject, time, scale, states, times, now, feature_level, pending_stats }
     }
 }
 

@@ -66,6 +66,7 @@ fn records_count_once_on_disk_or_in_memory() {
         let (times, now) = (Vec::new(), LogTime(2_400_000));
         let query = ReportInputs {
             subject: Subject::Agent,
+            feature_level: acd::level::LATEST,
             time,
             scale,
             states,
@@ -128,6 +129,7 @@ fn email_closed_days_later_counts_on_its_own_day() {
             for days in [1, 5, 30] {
                 let query = ReportInputs {
                     subject: Subject::Queue,
+                    feature_level: acd::level::LATEST,
                     time: arrived..arrived.plus(Millis::days(days)),
                     scale: ReportSpec { every: Some(DAY), ..ReportSpec::default() },
                     states: Vec::new(),
@@ -165,6 +167,7 @@ fn late_history_chunk_counts_after_interval_statistics_expire() {
         for days in [1, 30] {
             let query = ReportInputs {
                 subject: Subject::Queue,
+                feature_level: acd::level::LATEST,
                 time: arrived..arrived.plus(Millis::days(days)),
                 scale: ReportSpec { every: Some(DAY), ..ReportSpec::default() },
                 states: Vec::new(),
@@ -196,6 +199,7 @@ fn damaged_records_are_skipped_and_reported_missing() {
 
     let query = ReportInputs {
         subject: Subject::Agent,
+        feature_level: acd::level::LATEST,
         time: LogTime(0)..LogTime(2_700_000),
         scale: ReportSpec { every: Some(INTERVAL), ..ReportSpec::default() },
         states: Vec::new(),
@@ -214,6 +218,7 @@ fn damaged_records_are_skipped_and_reported_missing() {
 fn is_incomplete(store: &RecordStore, stats: IntervalStats) -> bool {
     let query = ReportInputs {
         subject: Subject::Agent,
+        feature_level: acd::level::LATEST,
         time: LogTime(0)..LogTime(900_000),
         scale: ReportSpec { every: Some(INTERVAL), ..ReportSpec::default() },
         states: Vec::new(),
@@ -315,6 +320,7 @@ fn report_compares_with_previous_day() {
     let stats = Arc::new(stats);
     let of_day = |day: u64| ReportInputs {
         subject: Subject::Agent,
+        feature_level: acd::level::LATEST,
         time: LogTime(day * DAY.0)..LogTime(day * DAY.0 + 1_800_000),
         scale: ReportSpec { every: Some(INTERVAL), ..ReportSpec::default() },
         states: Vec::new(),
