@@ -38,6 +38,7 @@ pub(in crate::api) struct StateFork {
     pub(super) pending_stats: Arc<IntervalStats>,
     targets: BTreeMap<QueueId, ServiceTarget>,
     site_count: usize,
+    feature_level: u32,
 }
 
 impl StateFork {
@@ -45,6 +46,7 @@ impl StateFork {
     pub fn of(centre: &Centre) -> Self {
         Self {
             board: centre.board(),
+            feature_level: centre.version(),
             now: centre.now(),
             settings: centre.settings().clone(),
             zone: time_zone(centre),
@@ -112,7 +114,7 @@ impl StateFork {
         }
         let scale = ReportSpec { targets: self.targets.clone(), ..spec };
         let pending_stats = self.pending_stats.clone();
-        let feature_level = self.board.version();
+        let feature_level = self.feature_level;
         ReportInputs { subject, time, scale, states, times, now, feature_level, pending_stats }
     }
 }
