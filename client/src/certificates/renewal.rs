@@ -10,7 +10,6 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 
-use futures::future::join_all;
 use proto::api::v1 as api;
 use proto::api::v1::gateway_certificates_client::GatewayCertificatesClient;
 use rcgen::{CertificateParams, KeyPair};
@@ -160,18 +159,6 @@ impl Client {
             }
         }
         Err(RenewalError::Rejected(failures.summary()))
-    }
-
-    /// Reports the expiry time of this gateway's HTTPS certificate to every node, in ms since the
-    /// Unix epoch. `None` means that the gateway does not serve HTTPS.
-    pub async fn report_https_expiry(&self, expires_ms: Option<u64>) {
-        let reports = self.nodes.iter().map(|(_, channel)| async move {
-            let mut node = GatewayCertificatesClient::new(channel.clone());
-            // Reports are periodic: a node that misses one gets the next.
-            _ = timeout(NODE_TIMEOUT, node.report_https(api::ReportHttpsRequest { expires_ms }))
-                .await;
-        });
-        join_all(reports).await;
     }
 }
 

@@ -8,8 +8,11 @@ use std::time::{Duration, SystemTime, UNIX_EPOCH};
 use acd::alarm::CERTIFICATE_LEFT_MIN;
 use client::{Client, Identity};
 use http_api::TlsFiles;
+use proto::api::v1::ReportHttpsRequest;
 use tokio::signal::unix::Signal;
 use tokio::time::{Instant, sleep};
+
+use crate::https_certificate::HttpsCertificate;
 
 /// The initial backoff delay for reporting certificate expiry and for retrying a renewal. The delay
 /// doubles each time, and a certificate reload resets it.
@@ -24,7 +27,7 @@ const RENEWAL_INTERVAL: Duration = Duration::from_secs(3_600);
 pub(crate) struct CertificateUpkeep {
     pub identity: Arc<Identity>,
     pub identity_file: PathBuf,
-    /// The certificates of the HTTP API and the chat. The earliest expiry is reported.
+    /// The certificates of the HTTP API and the chat. The one whose alarm is due first is reported.
     pub https: Vec<TlsFiles>,
     pub client: Client,
 }
@@ -34,7 +37,7 @@ impl CertificateUpkeep {
     /// the HTTPS certificate's expiry to the cluster. Runs until the future is dropped.
     pub async fn run(mut self, mut hangup: Signal) {
         let (mut pause, mut retry, mut renew_at) = (INITIAL_DELAY, INITIAL_DELAY, Instant::now());
-        let mut https_expires_ms = None;
+        let mut https = None;
         loop {
             // Other tasks discover nodes. An invalid address among them leaves the client as it is.
             if let Ok(client) = self.client.with_known(&self.identity) {
@@ -45,9 +48,13 @@ impl CertificateUpkeep {
                 (renew_at, retry) = (Instant::now() + wait, (2 * wait).min(RENEWAL_INTERVAL));
             }
             // While the files are unusable, the server keeps its previous certificate.
-            https_expires_ms =
-                self.https.iter().filter_map(TlsFiles::expires_ms).min().or(https_expires_ms);
-            self.client.report_https_expiry(https_expires_ms).await;
+            let usable = self.https.iter().filter_map(HttpsCertificate::read_usable);
+            https = usable.min_by_key(|it| it.time_with_margin_s(CERTIFICATE_LEFT_MIN)).or(https);
+            let report = ReportHttpsRequest {
+                expires_ms: https.as_ref().map(|it| it.expires_s * 1_000),
+                lifetime_ms: https.as_ref().map(|it| it.lifetime_s * 1_000),
+            };
+            self.client.report_https(report).await;
             tokio::select! {
                 () = sleep(pause) => pause = (2 * pause).min(REPORT_INTERVAL),
                 Some(()) = hangup.recv() => {

@@ -11,6 +11,7 @@ use client::{Client, ClientError, Identity};
 use proto::api::v1 as api;
 use tokio::sync::watch;
 use tokio::time::{Instant, MissedTickBehavior, interval_at};
+use upstream::channels::ChannelDirectory;
 use upstream::service_health::{ServiceKind, ServiceRegistry};
 
 /// The delay of the first heartbeat, so that a gateway in a restart loop does not appear to run.
@@ -21,8 +22,8 @@ const LAST_REPORT_TIMEOUT: Duration = Duration::from_millis(500);
 
 pub(crate) struct Heartbeat {
     identity: Arc<Identity>,
-    /// The site, and the public origins of this process.
-    addresses: api::GatewayAddresses,
+    /// Provides the site, and the public origins of this process.
+    directory: ChannelDirectory,
     /// Distinguishes this process from others with the same identity.
     process: u64,
     services: ServiceRegistry,
@@ -36,14 +37,14 @@ pub(crate) struct Heartbeat {
 impl Heartbeat {
     pub fn new(
         identity: Arc<Identity>,
-        addresses: api::GatewayAddresses,
+        directory: ChannelDirectory,
         services: ServiceRegistry,
     ) -> Result<Self, ClientError> {
         Ok(Self {
             cluster: Client::new(&identity, &[], REPORT_TIMEOUT)?,
             identity,
-            process: RandomState::new().hash_one(&addresses.site),
-            addresses,
+            process: RandomState::new().hash_one(directory.own().site),
+            directory,
             services,
             island: None,
             needs_relay: true,
@@ -110,11 +111,14 @@ impl Heartbeat {
             last_error: service.last_error,
             backlog: service.backlog,
         });
-        let api::GatewayAddresses { site, web_app, chat } = self.addresses.clone();
+        let api::GatewayAddresses { site, web_app, chat, centre_web_app, centre_chat } =
+            self.directory.own();
         api::ReportServicesRequest {
             site,
             web_app,
             chat,
+            centre_web_app,
+            centre_chat,
             process: self.process,
             services: services.collect(),
             stopping: false,

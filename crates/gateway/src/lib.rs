@@ -7,24 +7,28 @@
 //! | `config`, `references` | `gateway.toml`, and the check of its ids against the cluster |
 //! | `serve` | the main loop, which restarts a failed service |
 //! | `certificates` | renewal, reloading and expiry reports of the gateway's certificates |
-//! | `acme` | automatic HTTPS certificates |
+//! | `acme`, `https_certificate` | automatic HTTPS certificates, and the names and dates of any |
+//! | `addresses` | the public origins, under the site's name and the centre's |
 //! | `channels` | the cluster's channels, and the mailboxes and bots among them |
 //! | `health`, `metrics` | readiness and Prometheus metrics |
 //! | `heartbeat` | reports of the external services' states to the cluster |
 //! | `island` | partition detection and island mode, decided once for all services |
 
 mod acme;
+mod addresses;
 mod certificates;
 mod channels;
 mod config;
 mod error;
 mod health;
 mod heartbeat;
+mod https_certificate;
 mod island;
 mod metrics;
 mod references;
 mod serve;
 
+pub use addresses::site_name;
 pub use config::{
     AcmeConfig, ChannelsConfig, ConfigError, DEFAULT_CONFIG_FILE, ServicesConfig, is_domain_name,
 };

@@ -15,6 +15,7 @@ use transcription::TranscriptionMetrics;
 use upstream::service_health::{ServiceRegistry, ServiceState};
 
 use crate::health::Health;
+use crate::https_certificate::HttpsCertificate;
 
 /// The sources of the metrics that are read at scrape time.
 pub(crate) struct GatewayMetrics {
@@ -120,19 +121,25 @@ impl Collector for GatewayMetrics {
             "Number of finished recording parts that await upload.",
             health.has_connector.then(|| health.connector.pending_uploads()),
         )?;
+        let certificates = [("https", https), ("chat", chat_https)]
+            .map(|(kind, files)| Some((kind, HttpsCertificate::read_usable(files.as_ref()?)?)));
         page.gauges(
             "quorumcall_gateway_certificate_expiry_timestamp_seconds",
             "Expiry time of a certificate, in seconds since the Unix epoch.",
             |out| {
-                let [https, chat] = [https, chat_https].map(|files| files.as_ref()?.expires_ms());
-                for (kind, expires_ms) in
-                    [("client", identity.expires_ms()), ("https", https), ("chat", chat)]
-                {
-                    if let Some(expires_ms) = expires_ms {
-                        out.put([("kind", kind)], expires_ms / 1_000)?;
-                    }
+                if let Some(expires_ms) = identity.expires_ms() {
+                    out.put([("kind", "client")], expires_ms / 1_000)?;
                 }
-                Ok(())
+                let mut served = certificates.iter().flatten();
+                served.try_for_each(|(kind, it)| out.put([("kind", *kind)], it.expires_s))
+            },
+        )?;
+        page.gauges(
+            "quorumcall_gateway_certificate_lifetime_seconds",
+            "Length of the validity period of an HTTPS certificate.",
+            |out| {
+                let mut served = certificates.iter().flatten();
+                served.try_for_each(|(kind, it)| out.put([("kind", *kind)], it.lifetime_s))
             },
         )?;
         page.gauges(

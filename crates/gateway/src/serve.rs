@@ -14,7 +14,6 @@ use std::time::{Duration, SystemTime};
 use client::{Client, Identity};
 use http_api::{HelpPageFn, HttpConfig, HttpServer};
 use monitoring::Endpoint;
-use proto::api::v1::GatewayAddresses;
 use telephony::{Connector, ConnectorConfig};
 use tokio::signal::unix::{SignalKind, signal};
 use tokio::task::JoinSet;
@@ -26,6 +25,7 @@ use upstream::side::SharedSide;
 use web_chat::{ChatConfig, ChatServer};
 
 use crate::acme::{self, wait_for_certificate};
+use crate::addresses::Announcer;
 use crate::certificates::CertificateUpkeep;
 use crate::channels::ChannelFollower;
 use crate::health::Health;
@@ -52,6 +52,9 @@ pub async fn serve(
     help_page: HelpPageFn,
     stop: impl Future<Output = ()>,
 ) -> Result<(), GatewayError> {
+    let (registry, directory) = (ServiceRegistry::default(), ChannelDirectory::default());
+    let announcer = Announcer::new(&served, directory.clone());
+    announcer.announce();
     let ServicesConfig {
         identity: identity_file,
         source,
@@ -64,7 +67,6 @@ pub async fn serve(
         metrics,
         references,
     } = served;
-    let (registry, directory) = (ServiceRegistry::default(), ChannelDirectory::default());
     if let Some(http) = &mut http {
         http.services = registry.clone();
         http.pages.iter_mut().for_each(|pages| pages.directory = directory.clone());
@@ -80,11 +82,6 @@ pub async fn serve(
     }
     let (inboxes, has_inboxes) = (Arc::new(channels.inboxes()), channels.has_inboxes());
     let chat = channels.chat;
-    let addresses = GatewayAddresses {
-        site: site.to_string(),
-        web_app: http.as_ref().and_then(|http| Some(http.pages.as_ref()?.url_of(""))),
-        chat: chat.as_ref().and_then(|chat| chat.address.clone()),
-    };
     let transcripts = Arc::new(TranscriptionMetrics::default());
     let health = Arc::new(Health::new(http.is_some(), connector.is_some(), chat.is_some()));
     let chat_https = chat.as_ref().and_then(|chat| chat.tls.clone());
@@ -133,13 +130,13 @@ pub async fn serve(
         tasks.spawn(follower.clone().poll());
         // The web app needs the cluster's inboxes for their originals. Other gateways never
         // fetch their secrets.
-        let has_web_app = addresses.web_app.is_some();
+        let has_web_app = announcer.directory.own().web_app.is_some();
         if has_web_app {
             tasks.spawn(follower.clone().update_inboxes(registry.clone()));
         }
         let heartbeat = heartbeat.insert(Heartbeat::new(
             identity.clone(),
-            addresses.clone(),
+            announcer.directory.clone(),
             registry.clone(),
         )?);
         let connect = |config| run_connector(config, &identity, &sides, &health);
@@ -154,7 +151,7 @@ pub async fn serve(
             server.run(&follower.directory).await;
             Ok(())
         };
-        let certify = |config| acme::run(config, addresses.web_app.as_deref());
+        let certify = |config| acme::run(config, &identity, &announcer, &registry);
         let run_inboxes = |()| async { Ok(inboxes.run(&identity, site, &registry).await?) };
         let transcribe = |config| async {
             Ok(transcription::run(config, &identity, site, &transcripts, &registry).await?)

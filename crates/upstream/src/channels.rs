@@ -21,23 +21,39 @@ impl ChannelListing {
     }
 }
 
-/// The latest [`ChannelListing`] of one gateway process. Clones share it.
+/// The latest [`ChannelListing`] of one gateway process, and the process's own addresses. Clones
+/// share them.
 #[derive(Clone, Debug, Default)]
-pub struct ChannelDirectory(watch::Sender<Option<Arc<ChannelListing>>>);
+pub struct ChannelDirectory {
+    listing: watch::Sender<Option<Arc<ChannelListing>>>,
+    own: watch::Sender<GatewayAddresses>,
+}
 
 impl ChannelDirectory {
     /// Returns the listing, or `None` until a node has responded.
     pub fn current(&self) -> Option<Arc<ChannelListing>> {
-        self.0.borrow().clone()
+        self.listing.borrow().clone()
+    }
+
+    /// Returns the origins that this process announces, which change with its certificate.
+    pub fn own(&self) -> GatewayAddresses {
+        self.own.borrow().clone()
+    }
+
+    /// Replaces this process's origins, and notifies the subscribers of a change.
+    pub fn publish_own(&self, addresses: GatewayAddresses) {
+        if self.own.send_replace(addresses.clone()) != addresses {
+            self.listing.send_modify(|_| {});
+        }
     }
 
     pub fn subscribe(&self) -> watch::Receiver<Option<Arc<ChannelListing>>> {
-        self.0.subscribe()
+        self.listing.subscribe()
     }
 
     /// Replaces the listing, and notifies the subscribers.
     pub fn publish(&self, listing: ChannelListing) {
-        self.0.send_replace(Some(Arc::new(listing)));
+        self.listing.send_replace(Some(Arc::new(listing)));
     }
 }
 

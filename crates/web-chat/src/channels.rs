@@ -36,7 +36,8 @@ impl ChannelWidgets {
             .is_some_and(|widgets| widgets.values().all(RunningWidget::is_connected))
     }
 
-    /// Starts, restarts and stops widgets as the channels change. `address` is this server's origin.
+    /// Starts, restarts and stops widgets as the channels change. `address` is this server's
+    /// configured origin.
     pub async fn follow(&self, directory: &ChannelDirectory, address: &str, host: &WidgetHost) {
         let mut listings = directory.subscribe();
         listings.mark_changed();
@@ -44,8 +45,12 @@ impl ChannelWidgets {
             let Some(listing) = listings.borrow_and_update().clone() else { continue };
             let mut widgets = self.lock();
             let mut previous = widgets.take().unwrap_or_default();
-            let wanted =
-                listing.configs().filter_map(|channel| widget_config(channel, &listing, address));
+            let own = directory.own();
+            let (address, centre) =
+                (own.chat.as_deref().unwrap_or(address), own.centre_chat.as_ref());
+            let wanted = listing
+                .configs()
+                .filter_map(|channel| widget_config(channel, &listing, address, centre));
             let running = wanted.map(|config| {
                 let id = config.name.to_string();
                 let unchanged = previous.remove(&id).filter(|widget| widget.state.config == config);
@@ -89,11 +94,13 @@ async fn show_first(State(widgets): State<ChannelWidgets>) -> Result<Response, C
     })
 }
 
-/// Returns the configuration of a chat channel, which the cluster has validated.
+/// Returns the configuration of a chat channel, which the cluster has validated. `centre` is this
+/// server's origin under the centre's name.
 fn widget_config(
     channel: &ChannelConfig,
     listing: &ChannelListing,
     address: &str,
+    centre: Option<&String>,
 ) -> Option<WidgetConfig> {
     let Some(ChannelKind::Chat(chat)) = &channel.kind else { return None };
     let announced =
@@ -102,7 +109,11 @@ fn widget_config(
     let is_peer = |other: &String| {
         other != address && other.starts_with("https:") == address.starts_with("https:")
     };
-    let others: BTreeSet<_> = announced.filter(is_peer).collect();
+    let mut others: BTreeSet<_> = announced.filter(is_peer).collect();
+    // A widget that was loaded through the centre's name does not know this server's own.
+    others.extend(centre.filter(|centre| *centre != address).map(|_| address.to_owned()));
+    let shared = listing.gateways.iter().filter_map(|gateway| gateway.centre_chat.as_ref());
+    let previews: BTreeSet<_> = shared.chain(centre).chain(&others).cloned().collect();
     let sites = chat.origins.iter().filter_map(|origin| normalise_origin(origin));
     let mailbox = listing.configs().find(|it| {
         chat.offline_mailbox.as_ref() == Some(&it.id)
@@ -119,7 +130,7 @@ fn widget_config(
             })
         }),
         // Each chat server has a preview page.
-        origins: sites.chain(others.iter().cloned()).chain([address.to_owned()]).collect(),
+        origins: sites.chain(previews).chain([address.to_owned()]).collect(),
         others: others.into_iter().collect(),
         has_form: chat.form,
         identity_key: chat.identity_key.clone(),

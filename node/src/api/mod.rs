@@ -143,8 +143,11 @@ impl<RT: AsyncRuntime> Api<RT> {
         let intake = Intake::new(node.router().clone());
         let contacts = ContactsService(intake.clone());
         let work = WorkService { intake: intake.clone() };
-        let certificates =
-            GatewayCertificatesService { node: node.clone(), secret_store: secret_store.clone() };
+        let certificates = GatewayCertificatesService {
+            node: node.clone(),
+            secret_store: secret_store.clone(),
+            challenges: Default::default(),
+        };
         let identities = IdentitiesService {
             node: node.clone(),
             intake: intake.clone(),

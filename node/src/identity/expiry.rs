@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use acd::Centre;
-use acd::alarm::CERTIFICATE_LEFT_MIN;
+use acd::alarm::{CERTIFICATE_LEFT_MIN, scale_to_lifetime};
 use acd::ids::PrincipalId;
 use acd::roles::{Role, Roles};
 use acd::time::{LogTime, Millis};
@@ -62,6 +62,16 @@ pub struct Expiry {
     /// Whether the expiry would interrupt service, because the credential belongs to the CA, a
     /// gateway or an ingress.
     pub is_essential: bool,
+    /// The length of the validity period of an HTTPS certificate, if its gateway reports it.
+    pub lifetime: Option<Millis>,
+}
+
+impl Expiry {
+    /// Returns whether less than `margin` is left at `now`. The margin shrinks with a lifetime
+    /// below 90 days, so that no alarm precedes the renewal.
+    pub fn is_within(&self, margin: Millis, now: LogTime) -> bool {
+        self.expires < now.plus(self.lifetime.map_or(margin, |it| scale_to_lifetime(margin, it)))
+    }
 }
 
 /// Returns the credentials that expire before `until`: first those whose expiry would interrupt
@@ -75,7 +85,7 @@ pub fn expiring_credentials(
     until: LogTime,
 ) -> Vec<Expiry> {
     let mut all = Vec::new();
-    let mut add = |kind, principal: &PrincipalId, expires: LogTime| {
+    let mut add = |kind, principal: &PrincipalId, expires: LogTime, lifetime| {
         let roles = centre.roles_of(principal);
         let is_essential = kind == CredentialKind::HttpsCertificate
             || roles.any_of(Roles::of(&[Role::Gateway, Role::Ingress]));
@@ -89,7 +99,8 @@ pub fn expiring_credentials(
             _ => !roles.is_empty() && is_recent,
         };
         if is_in_use && !centre.is_revoked(principal) {
-            all.push(Expiry { kind, principal: Some(principal.clone()), expires, is_essential });
+            let principal = Some(principal.clone());
+            all.push(Expiry { kind, principal, expires, is_essential, lifetime });
         }
     };
     for subject in centre.subjects() {
@@ -98,7 +109,7 @@ pub fn expiring_credentials(
             if !others
                 .any(|new| is_replacement((new.issued, new.expires), (old.issued, old.expires)))
             {
-                add(CredentialKind::Certificate, &subject.id, old.expires);
+                add(CredentialKind::Certificate, &subject.id, old.expires, None);
             }
         }
     }
@@ -106,18 +117,18 @@ pub fn expiring_credentials(
         if let Some(expires) = key.expires.filter(|expires| *expires < until) {
             let kind =
                 if key.key.is_api_key() { CredentialKind::ApiKey } else { CredentialKind::SshKey };
-            add(kind, &key.principal, expires);
+            add(kind, &key.principal, expires, None);
         }
     }
-    for (principal, expires) in https.expiries().into_iter().filter(|(_, at)| *at < until) {
-        add(CredentialKind::HttpsCertificate, &principal, expires);
+    for (principal, validity) in https.expiries().into_iter().filter(|(_, it)| it.expires < until) {
+        add(CredentialKind::HttpsCertificate, &principal, validity.expires, validity.lifetime);
     }
     for token in centre.tokens().filter(|token| centre.is_site_token(token.id)) {
         let (kind, expires) = (CredentialKind::JoinToken, token.expires);
         if token.end.is_none() && expires < until && now < expires.plus(EXPIRED_REPORTED_FOR) {
             // Site ids and principal ids have the same syntax.
             let principal = PrincipalId::new(token.site.as_str()).ok();
-            all.push(Expiry { kind, principal, expires, is_essential: false });
+            all.push(Expiry { kind, principal, expires, is_essential: false, lifetime: None });
         }
     }
     // The node has verified its CA certificate at its start.
@@ -125,7 +136,7 @@ pub fn expiring_credentials(
         && validity.not_after_ms < until.0
     {
         let (kind, expires) = (CredentialKind::CaCertificate, LogTime(validity.not_after_ms));
-        all.push(Expiry { kind, principal: None, expires, is_essential: true });
+        all.push(Expiry { kind, principal: None, expires, is_essential: true, lifetime: None });
     }
     all.sort_by(|a, b| (a.kind, &a.principal, a.expires).cmp(&(b.kind, &b.principal, b.expires)));
     all.dedup_by(|later, first| (later.kind, &later.principal) == (first.kind, &first.principal));
@@ -148,12 +159,20 @@ pub fn utc_date(time: LogTime) -> String {
     at.map_or_else(|_| seconds.to_string(), |at| at.date().to_string())
 }
 
+/// The validity period of a gateway's HTTPS certificate.
+#[derive(Clone, Copy)]
+pub struct HttpsValidity {
+    pub expires: LogTime,
+    /// `None` from a gateway of release 0.1.6 or earlier.
+    pub lifetime: Option<Millis>,
+}
+
 struct HttpsReport {
     /// The gateway's address, which distinguishes gateways that share a principal.
     from: Arc<str>,
     received: LogTime,
-    /// When the gateway's HTTPS certificate expires, or `None` if the gateway does not serve HTTPS.
-    expires: Option<LogTime>,
+    /// `None` if the gateway does not serve HTTPS.
+    validity: Option<HttpsValidity>,
 }
 
 /// The HTTPS certificate expiry that each gateway last reported to this node. Clones share the
@@ -166,13 +185,13 @@ impl HttpsReports {
         &self,
         principal: PrincipalId,
         from: Arc<str>,
-        expires: Option<LogTime>,
+        validity: Option<HttpsValidity>,
         now: LogTime,
     ) {
         let mut all = self.lock();
         let reports = all.entry(principal).or_default();
         reports.retain(|old| old.from != from && now.since(old.received) < REPORT_STALE_AGE);
-        reports.insert(0, HttpsReport { from, received: now, expires });
+        reports.insert(0, HttpsReport { from, received: now, validity });
         reports.truncate(REPORTS_PER_PRINCIPAL_MAX);
     }
 
@@ -182,10 +201,11 @@ impl HttpsReports {
         self.lock().contains_key(principal)
     }
 
-    fn expiries(&self) -> Vec<(PrincipalId, LogTime)> {
+    fn expiries(&self) -> Vec<(PrincipalId, HttpsValidity)> {
         let all = self.lock();
         let earliest = all.iter().filter_map(|(principal, reports)| {
-            Some((principal.clone(), reports.iter().filter_map(|report| report.expires).min()?))
+            let reported = reports.iter().filter_map(|report| report.validity);
+            Some((principal.clone(), reported.min_by_key(|validity| validity.expires)?))
         });
         earliest.collect()
     }
@@ -220,9 +240,10 @@ mod tests {
     #[test]
     fn gateways_that_share_a_principal_report_the_earliest_expiry() {
         let (reports, web) = (HttpsReports::default(), PrincipalId::new("web").unwrap());
-        let report = |from: &str, expires, now| {
-            reports.record(web.clone(), from.into(), expires, now);
-            reports.expiries().pop().map(|(_, expires)| expires)
+        let report = |from: &str, expires: Option<LogTime>, now| {
+            let validity = expires.map(|expires| HttpsValidity { expires, lifetime: None });
+            reports.record(web.clone(), from.into(), validity, now);
+            reports.expiries().pop().map(|(_, validity)| validity.expires)
         };
         assert_eq!(report("a", Some(day(5)), day(0)), Some(day(5)));
         assert_eq!(report("b", Some(day(90)), day(0)), Some(day(5)));

@@ -38,5 +38,19 @@ pub(super) fn write(page: &mut MetricsWriter<'_>, node: &Node<TokioRuntime>) -> 
                 out.put(labels, expiry.expires.0 / 1_000)
             })
         },
+    )?;
+    page.gauges(
+        "quorumcall_credential_lifetime_seconds",
+        "Length of the validity period of a gateway's HTTPS certificate.",
+        |out| {
+            all.iter().take(SERIES_MAX).try_for_each(|expiry| {
+                let Some((principal, lifetime)) = expiry.principal.as_ref().zip(expiry.lifetime)
+                else {
+                    return Ok(());
+                };
+                let labels = [("kind", expiry.kind.name()), ("principal", principal.as_str())];
+                out.put(labels, lifetime.0 / 1_000)
+            })
+        },
     )
 }

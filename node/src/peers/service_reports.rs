@@ -45,8 +45,8 @@ pub struct ProcessReport {
     /// Whether the process has shut down on request.
     pub has_stopped: bool,
     pub services: Arc<[ReportedService]>,
-    /// The origins of the process's web app and chat server.
-    pub origins: [Option<Label>; 2],
+    /// The origins of the process's web app and chat server, and the same under the centre's name.
+    pub origins: [Option<Label>; 4],
 }
 
 struct ProcessEntry {
@@ -54,7 +54,7 @@ struct ProcessEntry {
     known_for: Age,
     has_stopped: bool,
     services: Arc<[ReportedService]>,
-    origins: [Option<Label>; 2],
+    origins: [Option<Label>; 4],
 }
 
 type ProcessEntries = BTreeMap<GatewayKey, BTreeMap<u64, ProcessEntry>>;
@@ -80,7 +80,12 @@ impl ServiceReports {
         let known = known.chain(&outdated);
         let services = known.map(|it| parse_service(it, now)).collect::<Result<Arc<[_]>, _>>()?;
         let parse = |origin: &Option<String>| origin.as_deref().map(Label::new).transpose();
-        let origins = [parse(&report.web_app)?, parse(&report.chat)?];
+        let origins = [
+            parse(&report.web_app)?,
+            parse(&report.chat)?,
+            parse(&report.centre_web_app)?,
+            parse(&report.centre_chat)?,
+        ];
         let mut all = self.lock_current();
         let gateways = all.len() + usize::from(!all.contains_key(&key));
         check_limit("monitored gateways", gateways, GATEWAYS_MAX)?;
@@ -93,9 +98,9 @@ impl ServiceReports {
             known_for: age.clone(),
             has_stopped: false,
             services: services.clone(),
-            origins,
+            origins: Default::default(),
         });
-        entry.age = age;
+        (entry.age, entry.origins) = (age, origins);
         entry.has_stopped |= report.stopping;
         // A stopping process has already closed its services.
         if !report.stopping {

@@ -13,7 +13,7 @@ stored_text!(ServiceName);
 stored_words! {
     ServiceKind {
         Pbx, Trunk, InboxReceive, InboxSend, Crm, Webhook, Transcription, RecordingFiles, SentFolder,
-        PbxFeature, InboxRouting
+        PbxFeature, InboxRouting, SiteTrunk, HttpsName
     }
     ServiceState { Unknown, Healthy, Unreachable, Timeout, Credentials, Throttled, Rejected }
 }
@@ -27,7 +27,7 @@ stored_commands! {
 
 stored_messages! {
     GatewayHealth {
-        principal, site, processes, services, web_app, chat; silent_since as silent_since_ms
+        principal, site, processes, services, web_app, chat, centre_web_app, centre_chat; silent_since as silent_since_ms
     }
     ServiceHealth { kind, name, state; since as since_ms }
 }

@@ -48,6 +48,10 @@ pub enum ServiceKind {
     PbxFeature,
     /// A queue or skill of a mailbox's rule, named `INBOX:queue:ID` or `INBOX:skill:ID`.
     InboxRouting,
+    /// The automatic trunk to another site's PBX, named after that site.
+    SiteTrunk,
+    /// A host name for which the gateway obtains its certificate through ACME.
+    HttpsName,
 }
 
 impl ServiceKind {
@@ -55,6 +59,8 @@ impl ServiceKind {
     pub fn level(self) -> u32 {
         match self {
             Self::InboxRouting => crate::level::RELIABLE_INTAKE,
+            Self::HttpsName => crate::level::CENTRE_NAME,
+            Self::SiteTrunk => crate::level::SITE_TRUNKS,
             _ => crate::level::SERVICE_HEALTH,
         }
     }
@@ -64,11 +70,13 @@ impl ServiceKind {
         match self {
             Self::Pbx => "pbx",
             Self::Trunk => "trunk",
+            Self::SiteTrunk => "site-trunk",
             Self::InboxReceive => "inbox-receive",
             Self::InboxSend => "inbox-send",
             Self::InboxRouting => "inbox-routing",
             Self::SentFolder => "sent-folder",
             Self::PbxFeature => "pbx-feature",
+            Self::HttpsName => "https-name",
             Self::Crm => "crm",
             Self::Webhook => "webhook",
             Self::Transcription => "transcription",
@@ -168,6 +176,10 @@ pub struct GatewayHealth {
     pub web_app: Option<Label>,
     /// The origin of the gateway's chat server, if it announces one.
     pub chat: Option<Label>,
+    /// The web app's origin under the centre's name, if the gateway has a certificate for that name.
+    pub centre_web_app: Option<Label>,
+    /// The chat server's origin under the centre's name, likewise.
+    pub centre_chat: Option<Label>,
 }
 
 impl GatewayHealth {
@@ -181,6 +193,8 @@ impl GatewayHealth {
             services: Vec::new(),
             web_app: None,
             chat: None,
+            centre_web_app: None,
+            centre_chat: None,
         }
     }
 
@@ -190,7 +204,17 @@ impl GatewayHealth {
     }
 
     pub(super) fn hash(&self, digest: &mut Digest) -> u128 {
-        let Self { principal, site, processes, silent_since, services, web_app, chat } = self;
+        let Self {
+            principal,
+            site,
+            processes,
+            silent_since,
+            services,
+            web_app,
+            chat,
+            centre_web_app,
+            centre_chat,
+        } = self;
         digest.start(ItemKind::GatewayHealth as u8);
         digest.str(principal.as_str()).str(site.as_str()).u32(*processes);
         digest.option(*silent_since, |digest, since| {
@@ -198,6 +222,12 @@ impl GatewayHealth {
         });
         for origin in [web_app, chat] {
             digest.str(origin.as_ref().map_or("", Label::as_str));
+        }
+        // Absent origins add nothing, so that release 0.1.6 computes the same hash.
+        for (field, origin) in [("centre_web_app", centre_web_app), ("centre_chat", centre_chat)] {
+            if let Some(origin) = origin {
+                digest.str(field).str(origin.as_str());
+            }
         }
         for ServiceHealth { kind, name, state, since } in services {
             digest.str(kind.name()).str(name.as_str()).str(state.name()).u64(since.0);

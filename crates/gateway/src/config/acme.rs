@@ -4,11 +4,13 @@ use std::env;
 use std::net::{IpAddr, SocketAddr};
 use std::path::{Path, PathBuf};
 
+use http_api::WebAppConfig;
 use http_api::public::normalise_origin;
 use instant_acme::LetsEncrypt;
 use serde::Deserialize;
 use xxhash_rust::xxh3::xxh3_64;
 
+use crate::addresses::host_of;
 use crate::serve::STATE_DIR_VARIABLE;
 
 /// Let's Encrypt's limit.
@@ -31,8 +33,26 @@ pub struct AcmeConfig {
     pub certificate_file: PathBuf,
     pub(crate) account_file: PathBuf,
     pub(crate) domains: Vec<String>,
+    /// The name among `domains` that all sites share.
+    pub(crate) centre_name: Option<String>,
+    /// The name among `domains` that leads only to this site.
+    pub(crate) site_name: Option<String>,
     /// The URL of the CA's directory.
     pub(crate) directory: String,
+}
+
+impl AcmeConfig {
+    /// Finds the centre's name and the site's among the domains.
+    pub(super) fn assign_names(&mut self, pages: &WebAppConfig) {
+        let listed = |name: Option<String>| name.filter(|name| self.domains.contains(name));
+        let centre = listed(pages.discovery_domain().map(str::to_owned));
+        let own = listed(host_of(&pages.url_of(""))).filter(|own| Some(own) != centre.as_ref());
+        (self.centre_name, self.site_name) = (centre, own);
+    }
+
+    pub(crate) fn backoff_file(&self) -> PathBuf {
+        self.certificate_file.with_extension("backoff")
+    }
 }
 
 /// Returns whether `name` is a lower-case DNS name with at least two labels.
@@ -67,6 +87,8 @@ impl AcmeToml {
             certificate_file: file(&format!("{directory} {}", domains.join(" ")), "pem")?,
             account_file: file(&directory, "json")?,
             domains,
+            centre_name: None,
+            site_name: None,
             directory,
         })
     }

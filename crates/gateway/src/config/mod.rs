@@ -315,7 +315,7 @@ impl ServicesConfig {
         let site = SiteId::new(&written.site);
         let site = site.map_err(|error| invalid(describe_rejection("site", &error)))?;
         written.numbers.validate_plan().map_err(invalid)?;
-        let acme =
+        let mut acme =
             written.acme.take().map(|acme| acme.validate(dir)).transpose().map_err(invalid)?;
         if let Some(AcmeConfig { certificate_file, .. }) = &acme {
             written.http.iter_mut().for_each(|http| http.set_default_certificate(certificate_file));
@@ -345,6 +345,11 @@ impl ServicesConfig {
         let softphone = softphone.transpose()?;
         let http = written.http.take().map(|http| http.validate_http(pages, dir));
         let http = http.transpose().map_err(invalid)?;
+        if let Some((acme, pages)) =
+            acme.as_mut().zip(http.as_ref().and_then(|it| it.pages.as_ref()))
+        {
+            acme.assign_names(pages);
+        }
         if let (Some(http), Some(chat)) = (&http, &channels.chat)
             && http.listen == chat.listen
         {

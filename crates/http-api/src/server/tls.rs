@@ -69,11 +69,9 @@ impl Certificates {
 }
 
 impl TlsFiles {
-    /// Returns when the server certificate expires, in ms since 1970, or `None` if the files are
-    /// unusable.
-    pub fn expires_ms(&self) -> Option<u64> {
-        load_server_config(self).ok()?;
-        client::certificate_expiry_ms(&CertificateDer::from_pem_file(&self.certificate).ok()?)
+    /// Returns whether the files hold a certificate and its key.
+    pub fn are_usable(&self) -> bool {
+        load_server_config(self).is_ok()
     }
 }
 

@@ -100,6 +100,11 @@ pub(crate) const METHODS: &[Method] = &[
         .api_keys(ApiKeyUse::WithQuorum),
     Method::new("/quorumcall.api.v1.Desktop/Session", DESKTOPS, Irrelevant),
     Method::new("/quorumcall.api.v1.GatewayCertificates/Enrol", Nodes, Irrelevant).administrative(),
+    Method::new(
+        "/quorumcall.api.v1.GatewayCertificates/ExchangeChallenges",
+        AnyOf(&[Gateway]),
+        Irrelevant,
+    ),
     Method::new("/quorumcall.api.v1.GatewayCertificates/Renew", AnyOf(&[Gateway]), Irrelevant),
     Method::new(
         "/quorumcall.api.v1.GatewayCertificates/ReportHttps",

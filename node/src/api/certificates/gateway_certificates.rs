@@ -1,4 +1,5 @@
-//! Enrols gateways, renews their certificates, and receives the expiry of their HTTPS certificates.
+//! Enrols gateways, renews their certificates, receives the expiry of their HTTPS certificates, and
+//! relays their ACME challenges.
 //!
 //! A renewal keeps the serial number and the start of the validity. Revocation, rotation and
 //! removal therefore cover every renewal, also on nodes that have not applied it yet. The new
@@ -20,12 +21,13 @@ use proto::api::v1::gateway_certificates_server::GatewayCertificates;
 use proto::stored::v1::Role;
 use tonic::{Request, Response, Status};
 
+use super::acme_challenges::{PendingChallenges, is_well_formed};
 use crate::api::common::ca_key::load_ca;
 use crate::api::common::intake::authenticated_caller;
 use crate::errors;
 use crate::identity::{
-    CLOCK_SKEW, CertificateInfo, SecretStore, SigningRequest, Subject, Validity, node_principal,
-    to_serial_number,
+    CLOCK_SKEW, CertificateInfo, HttpsValidity, SecretStore, SigningRequest, Subject, Validity,
+    node_principal, to_serial_number,
 };
 use crate::node::Node;
 use crate::rpc::CallerCredential;
@@ -40,6 +42,7 @@ const RENEWED_VALIDITY: Millis = Millis::days(365);
 pub(crate) struct GatewayCertificatesService<RT: AsyncRuntime> {
     pub node: Node<RT>,
     pub secret_store: Arc<dyn SecretStore>,
+    pub challenges: PendingChallenges,
 }
 
 #[service_macro::grpc_service]
@@ -161,9 +164,23 @@ impl<RT: AsyncRuntime> GatewayCertificates for GatewayCertificatesService<RT> {
         request: Request<api::ReportHttpsRequest>,
     ) -> Result<Response<api::ReportHttpsResponse>, Status> {
         let caller = authenticated_caller(&request)?;
-        let expires = request.into_inner().expires_ms.map(LogTime);
+        let api::ReportHttpsRequest { expires_ms, lifetime_ms } = request.into_inner();
+        let validity = expires_ms
+            .map(|ms| HttpsValidity { expires: LogTime(ms), lifetime: lifetime_ms.map(Millis) });
         let now = self.node.state().view().centre().now();
-        self.node.own_vitals().https_reports.record(caller.principal, caller.from, expires, now);
+        self.node.own_vitals().https_reports.record(caller.principal, caller.from, validity, now);
         Ok(Response::new(api::ReportHttpsResponse {}))
+    }
+
+    async fn exchange_challenges(
+        &self,
+        request: Request<api::ExchangeChallengesRequest>,
+    ) -> Result<Response<api::ExchangeChallengesResponse>, Status> {
+        let new = request.into_inner().challenge;
+        if !new.iter().all(is_well_formed) {
+            return Err(errors::invalid_argument(error_text!("acme-challenge-invalid")));
+        }
+        let challenges = self.challenges.exchange(new, LogTime(self.node.wall_ms()));
+        Ok(Response::new(api::ExchangeChallengesResponse { challenges }))
     }
 }

@@ -67,6 +67,8 @@ impl<RT: AsyncRuntime> Channels for ChannelsService<RT> {
                 site: gateway.site.to_string(),
                 web_app: gateway.web_app.as_ref().map(ToString::to_string),
                 chat: gateway.chat.as_ref().map(ToString::to_string),
+                centre_web_app: gateway.centre_web_app.as_ref().map(ToString::to_string),
+                centre_chat: gateway.centre_chat.as_ref().map(ToString::to_string),
             });
             Ok((version, channels.collect(), gateways.collect()))
         });

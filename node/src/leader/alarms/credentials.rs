@@ -50,7 +50,7 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
         );
         due.retain(|expiry| {
             expiry.kind == CredentialKind::CaCertificate
-                || expiry.expires < now.plus(CERTIFICATE_LEFT_MIN)
+                || expiry.is_within(CERTIFICATE_LEFT_MIN, now)
         });
         let remedy = |principal: &PrincipalId| match centre.subject(principal) {
             _ if has_ca_key => Remedy::Online,
@@ -92,7 +92,7 @@ fn alarms_for_expiries(
     let has_more = others.len() > ALARMS_MAX;
     others.truncate(ALARMS_MAX);
     let alarms = essential.into_iter().chain(others).filter_map(|(id, expiry)| {
-        let critical = expiry.is_essential && expiry.expires < now.plus(CRITICAL_THRESHOLD);
+        let critical = expiry.is_essential && expiry.is_within(CRITICAL_THRESHOLD, now);
         Some((id, WantedAlarm { text: describe(expiry, now, &remedy)?, critical }))
     });
     let mut alarms: BTreeMap<_, _> = alarms.collect();
@@ -156,6 +156,7 @@ mod tests {
             principal: Some(PrincipalId::new(name).unwrap()),
             expires: LogTime(0).plus(Millis::days(day)),
             is_essential,
+            lifetime: None,
         }
     }
 
@@ -175,6 +176,24 @@ mod tests {
         assert_eq!(at(20_003), (text("expires on 2024-10-07"), true));
         assert_eq!(at(19_999), (text("expired on 2024-10-03"), true));
         assert!(!only_alarm(certificate("vera", 19_999, false), Remedy::Online).1);
+    }
+
+    #[test]
+    fn margins_shrink_with_a_short_lifetime() {
+        let levels = |lifetime_days, hours_left: u64| {
+            let expiry = Expiry {
+                kind: CredentialKind::HttpsCertificate,
+                expires: NOW.plus(Millis::minutes(60 * hours_left)),
+                lifetime: Some(Millis::days(lifetime_days)),
+                ..certificate("web", 0, true)
+            };
+            (expiry.is_within(CERTIFICATE_LEFT_MIN, NOW), only_alarm(expiry, Remedy::Online).1)
+        };
+        assert_eq!(
+            [8, 6, 1].map(|it| levels(1, it)),
+            [(false, false), (true, false), (true, true)]
+        );
+        assert_eq!([26, 24].map(|days| levels(398, 24 * days)), [(false, false), (true, false)]);
     }
 
     #[test]

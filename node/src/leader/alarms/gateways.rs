@@ -69,6 +69,9 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
             let mut health = derive_health(recorded, processes, now);
             // Nodes of an earlier release cannot read a later kind.
             health.services.retain(|service| service.kind.level() <= centre.version());
+            if centre.version() < level::CENTRE_NAME {
+                (health.centre_web_app, health.centre_chat) = (None, None);
+            }
             // Until finalisation, any connector can hot-desk.
             if centre.version() < level::PHONE_ACCESS {
                 health.services.retain(|service| {
@@ -108,7 +111,8 @@ fn derive_health(
 ) -> GatewayHealth {
     let mut health = recorded.clone();
     if let Some(newest) = processes.iter().min_by_key(|process| process.known_for) {
-        [health.web_app, health.chat] = newest.origins.clone();
+        [health.web_app, health.chat, health.centre_web_app, health.centre_chat] =
+            newest.origins.clone();
     }
     health.processes = expected_processes(recorded.processes, processes);
     let is_silent = (processes.len() as u32) < health.processes;
@@ -170,7 +174,7 @@ mod tests {
             known_for,
             has_stopped: false,
             services: Arc::new([]),
-            origins: [None, None],
+            origins: Default::default(),
         }
     }
 

@@ -110,12 +110,13 @@ impl Printable for InvitationReport {
     }
 }
 
-/// Returns the address of a gateway's web app, preferably with HTTPS. Clusters below feature level 6
-/// know none.
+/// Returns the address of a gateway's web app, preferably under the centre's name, or else with
+/// HTTPS. Clusters below feature level 6 know none.
 fn announced_web_app(connection: &ClusterConnection) -> Option<String> {
     let gateways = connection.read(proto::api::v1::ListChannelsRequest::default()).ok()?.gateways;
-    let addresses =
-        gateways.iter().filter_map(|gateway| parse_address(gateway.web_app.as_ref()?).ok());
+    let centre = gateways.iter().filter_map(|gateway| gateway.centre_web_app.as_ref());
+    let sites = gateways.iter().filter_map(|gateway| gateway.web_app.as_ref());
+    let addresses = centre.chain(sites).filter_map(|origin| parse_address(origin).ok());
     addresses.min_by_key(|address| !address.starts_with("https:"))
 }
 

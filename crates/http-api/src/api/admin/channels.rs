@@ -105,11 +105,12 @@ async fn overview(
     )))
 }
 
-/// Returns the distinct origins of the chat servers. Those without HTTPS count only if no other exists.
+/// Returns the distinct origins of the chat servers, the centre's name first. Those without HTTPS
+/// count only if no other exists.
 fn chat_servers(gateways: &[api::GatewayAddresses]) -> Vec<String> {
-    let origins = gateways
-        .iter()
-        .filter_map(|gateway| crate::public::normalise_origin(gateway.chat.as_ref()?));
+    let centre = gateways.iter().find_map(|gateway| gateway.centre_chat.as_deref());
+    let sites = gateways.iter().filter_map(|gateway| gateway.chat.as_deref());
+    let origins = centre.into_iter().chain(sites).filter_map(crate::public::normalise_origin);
     let mut seen = BTreeSet::new();
     let (public, local): (Vec<_>, _) = origins
         .filter(|origin| seen.insert(origin.clone()))

@@ -162,6 +162,7 @@ const COVERAGE: &[(&str, &[Way])] = &[
     ("CredentialCommand.enrol_gateway", &[Way::Certificate]),
     ("Desktop.Session", &[Way::Desktop, Way::GatewayDesktop]),
     ("GatewayCertificates.Enrol", &[Way::Certificate]),
+    ("GatewayCertificates.ExchangeChallenges", &[]),
     ("GatewayCertificates.Renew", &[Way::Certificate]),
     ("GatewayCertificates.ReportHttps", &[]),
     ("Identities.Issue", &[Way::Certificate]),
