@@ -11,9 +11,9 @@ use crate::layout::{Account, Layout, read, read_lossy};
 use crate::moved::{self, FreePbxQueues};
 use crate::plan::Plan;
 use crate::record::{RECORD_FILE, Record};
-use crate::samples::{self, DIAL_PLAN, Environment, HTTP, SAMPLES, Sample};
+use crate::samples::{self, ARI, DIAL_PLAN, Environment, HTTP, SAMPLES, Sample};
 use crate::softphone::{self, OptionalFile, SoftphoneSetup};
-use crate::{SetupArgs, dial_plan, endpoints, includes, rejected, rtp_filter};
+use crate::{SetupArgs, dial_plan, endpoints, includes, rejected, rtp_filter, site_trunks};
 
 const DIRECTORY: Access = Access { mode: 0o755, uid: None, gid: None };
 
@@ -57,6 +57,7 @@ pub(crate) fn plan(args: &SetupArgs, console: &dyn Console) -> Result<Plan, Fail
     planner.add_includes()?;
     planner.divert_moved_queues(queues.as_ref())?;
     planner.configure_softphone()?;
+    planner.write_site_trunks()?;
     planner.write_rtp_filter()?;
     planner.hand_over_gateway_files();
     planner.check_environment()?;
@@ -150,6 +151,7 @@ impl Planner<'_> {
                     }
                     self.plan.summary.push(tr!("setup-file-kept", path = path.display()));
                     self.check_softphone_support(&path, current);
+                    self.check_site_trunk_support(&path, current);
                     current.clone()
                 }
                 _ => {
@@ -347,6 +349,23 @@ impl Planner<'_> {
         }
         self.sync_optional_file(&softphone::ENDPOINT, endpoint)?;
         self.sync_optional_file(&softphone::NAT, nat)
+    }
+
+    /// Plans the trunks' files even for a single site, so that adding another needs no further run.
+    fn write_site_trunks(&mut self) -> Result<(), Failure> {
+        site_trunks::FILES.iter().try_for_each(|sample| {
+            let wanted = OptionalFile { text: sample.text.to_owned(), settings: Vec::new() };
+            self.sync_optional_file(sample, Some(wanted))
+        })
+    }
+
+    /// Warns if the edited file at `path` lacks the channel variable of the trunks between sites.
+    fn check_site_trunk_support(&mut self, path: &Path, text: &str) {
+        let name = site_trunks::SITE_VARIABLE;
+        if path.ends_with(ARI.name) && !softphone::has_name(text, ';', name) {
+            let path = path.display();
+            self.plan.warnings.push(tr!("setup-site-trunks-variable-missing", path, name));
+        }
     }
 
     /// Plans a file that only some hosts need, or its removal if `wanted` is `None`. An edited file is

@@ -21,6 +21,7 @@
 //! | `rtp_filter` | the packet filter against crashed calls' audio |
 //! | `moved` | FreePBX queues whose calls go to Quorumcall |
 //! | `softphone` | the softphones' endpoint, and its prerequisites |
+//! | `site_trunks` | the endpoint and dial plan of the trunks between sites |
 //! | `samples`, `dial_plan` | the generated files; their conflicts with existing numbers |
 //! | `record` | what earlier runs, or the `set-up` script, have installed |
 //! | `console`, `layout`, `includes` | the running Asterisk; its files; `#include` lines |
@@ -41,6 +42,7 @@ mod record;
 mod recording_access;
 mod rtp_filter;
 mod samples;
+mod site_trunks;
 mod softphone;
 mod undo;
 

@@ -13,7 +13,7 @@ use ring::rand::{SystemRandom, generate};
 
 use crate::layout::{Layout, read_lossy};
 use crate::record::Settings;
-use crate::{endpoints, moved, rejected, softphone};
+use crate::{endpoints, moved, rejected, site_trunks, softphone};
 
 /// The samples' queue extension.
 pub(crate) const NUMBER: &str = "600";
@@ -59,7 +59,7 @@ const GATEWAY: &str = include_str!("../../../deploy/asterisk/gateway.toml");
 pub(crate) fn file_names() -> impl Iterator<Item = &'static str> {
     let optional =
         [moved::FILE, softphone::ENDPOINT.name, softphone::NAT.name, endpoints::ADDITIONS.name];
-    SAMPLES.iter().map(|sample| sample.name).chain(optional)
+    SAMPLES.iter().chain(&site_trunks::FILES).map(|sample| sample.name).chain(optional)
 }
 
 /// The parts of the existing configuration that the generated files depend on.

@@ -143,7 +143,8 @@ fn undo_restores_files_links_and_modes() {
 
     let output = host.run("--site lviv");
     assert!(output.starts_with("Asterisk 22.10.1"), "{output}");
-    assert_eq!(host.read("pjsip.conf"), "\n#include pjsip-quorumcall.conf\n");
+    let includes = "\n#include pjsip-quorumcall.conf\n\n#include pjsip-quorumcall-sites.conf\n";
+    assert_eq!(host.read("pjsip.conf"), includes);
     assert!(host.read("etc/http-quorumcall.conf").ends_with("\nbindaddr = 127.0.0.1\n"));
     let gateway: toml::Table = toml::from_str(&host.read("gateway/gateway.toml")).unwrap();
     let password = samples::gateway_password(&gateway).unwrap();
@@ -422,6 +423,21 @@ fn files_that_predate_softphones_are_updated_or_named() {
         host.write("gateway/asterisk-setup.json", &serde_json::to_string(&record).unwrap());
         assert!(!host.run("").contains("lacks"));
         assert!(host.read(&file).contains(name));
+    }
+}
+
+#[test]
+fn edited_installation_gains_trunks_between_sites() {
+    let host = Host::new(&FREEPBX);
+    for sample in &SAMPLES {
+        let older = sample.text.replace("CHANGE-ME", "old").replace("QC_PEER_SITE", "QC_OWN");
+        host.write(&format!("etc/{}", sample.name), &(older + "; edited\n"));
+    }
+    let output = host.run("--site kyiv");
+    assert!(output.contains("ari-quorumcall.conf lacks QC_PEER_SITE"), "{output}");
+    for sample in &site_trunks::FILES {
+        assert_eq!(host.read(&format!("etc/{}", sample.name)), sample.text);
+        assert!(host.read(&format!("etc/{}", sample.custom_file)).contains(sample.name));
     }
 }
 

@@ -127,6 +127,7 @@ const ALARM_EXPLANATIONS: &[(&[&str], AlarmExplanation)] = &[
     (&["gateway-silent"], || tr!("advice-gateway-silent")),
     (&["pbx-failing"], || tr!("advice-pbx-failing")),
     (&["trunk-failing"], || tr!("advice-trunk-failing")),
+    (&["site-trunk-failing"], || tr!("advice-site-trunk-failing")),
     (&["inbox-receive-failing"], || tr!("advice-inbox-receive-failing")),
     (&["inbox-send-failing"], || tr!("advice-inbox-send-failing")),
     (&["inbox-routing-failing"], || tr!("advice-inbox-routing-failing")),
@@ -177,6 +178,7 @@ fn suggested_commands(kind: &str) -> (&'static str, Option<&'static str>) {
         "gateway-silent"
         | "pbx-failing"
         | "trunk-failing"
+        | "site-trunk-failing"
         | "inbox-receive-failing"
         | "inbox-send-failing"
         | "inbox-routing-failing"

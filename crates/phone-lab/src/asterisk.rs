@@ -218,7 +218,19 @@ impl Config {
         self.append("extensions.conf", &line)
     }
 
-    /// Adds a trunk to another site's Asterisk, whose phones are then reachable as
+    /// Adds the endpoint and dial plan of the automatic trunks, as `gateway setup` does. The connector
+    /// must share Asterisk's network namespace, and reach the nodes from [`Asterisk::sip_address`]
+    /// (`source` in `gateway.toml`).
+    pub fn automatic_trunks(self) -> Self {
+        let endpoint = include_str!("../../../deploy/asterisk/pjsip-quorumcall-sites.conf")
+            .replace("127.0.0.71", &format!("127.0.{}.11", self.network))
+            // The transport binds RTP to this Asterisk's address.
+            .replace("allow = alaw,ulaw", "allow = ulaw\ntransport = udp");
+        let dial_plan = include_str!("../../../deploy/asterisk/extensions-quorumcall-sites.conf");
+        self.append("pjsip.conf", &endpoint).append("extensions.conf", dial_plan)
+    }
+
+    /// Adds a hand-written trunk to another site's Asterisk, whose phones are then reachable as
     /// `PJSIP/PHONE@SITE`.
     pub fn trunk_to_site(self, name: &str, subnet: u8) -> Self {
         let peer = Ipv4Addr::new(self.first_octet(), 0, subnet, 10);

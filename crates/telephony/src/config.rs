@@ -13,6 +13,7 @@ use upstream::outbound::Secret;
 use upstream::service_health::{ServiceHandle, ServiceKind, ServiceRegistry};
 
 use crate::ari::AriLogin;
+use crate::site_trunks::{self, PbxEndpoints};
 use crate::softphone;
 use crate::trunk::TrunkConfig;
 
@@ -68,8 +69,11 @@ impl ConnectorConfig {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct PhoneRoutes {
     /// The dial string template for each site's phones, such as `PJSIP/{phone}`. A remote site
-    /// without a template is dialled through a trunk named after it, such as `PJSIP/{phone}@kyiv`.
+    /// without a template is dialled through a trunk named after it, such as `PJSIP/{phone}@kyiv`, or
+    /// else through its automatic trunk.
     pub sites: BTreeMap<String, String>,
+    /// Asterisk's endpoints, which the connector keeps up to date.
+    pub endpoints: PbxEndpoints,
     /// The dial string template for external numbers, such as `PJSIP/{number}@trunk`, or `None` if
     /// they cannot be dialled.
     pub outside: Option<String>,
@@ -142,8 +146,16 @@ impl PhoneRoutes {
         Some(match self.sites.get(site) {
             Some(template) => template.replace("{phone}", &phone),
             None if site == own_site => format!("PJSIP/{phone}"),
+            None if self.has_automatic_trunk(site) => site_trunks::dial_string(site, &phone),
             None => format!("PJSIP/{phone}@{site}"),
         })
+    }
+
+    /// Returns whether Asterisk supports automatic trunks, and has no hand-written one to `site`.
+    pub(crate) fn has_automatic_trunk(&self, site: &str) -> bool {
+        self.endpoints.contains(site_trunks::ENDPOINT)
+            && !self.endpoints.contains(site)
+            && !self.sites.contains_key(site)
     }
 
     /// Returns the id of the site at the other end of a SIP trunk. Defaults to the trunk's name.

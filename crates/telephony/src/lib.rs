@@ -20,6 +20,7 @@
 //! | `flow_state` | the state of an IVR session in its channel; `connector::ivr` runs the sessions |
 //! | `phone_agents`, `busy_phones` | phone-only agents; phones busy with non-ACD calls |
 //! | `softphone` | dial strings and channel variables for browser softphones |
+//! | `site_trunks` | the automatic trunks to other sites' PBXs |
 //! | `prompts` | the local copy of the cluster's prompts, served to Asterisk |
 //! | `recordings`, `requester` | recording files; pending requests for monitoring and playback |
 //! | `recording_upload` | upload of finished recordings to the nodes' store |
@@ -44,6 +45,7 @@ mod recording_upload;
 mod recordings;
 mod redaction;
 mod requester;
+mod site_trunks;
 mod softphone;
 mod status;
 mod trunk;
@@ -54,5 +56,6 @@ pub use config::{ConnectorConfig, PhoneRoutes, RecordingsConfig, TransferKeys, W
 pub use connector::Connector;
 pub use error::ConnectorError;
 pub use prompts::PromptLibrary;
+pub use site_trunks::PbxEndpoints;
 pub use status::ConnectorStatus;
 pub use trunk::{NumberFormat, TrunkConfig};

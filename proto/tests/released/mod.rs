@@ -259,6 +259,8 @@ fn new_enum_values_require_later_feature_level() {
     let mut since_level_6 = added_enum_values("57352271");
     // The leader records this kind only from `level::RELIABLE_INTAKE`.
     since_level_6.retain(|value| value != "11 SERVICE_KIND_INBOX_ROUTING");
+    // And this one only from `level::SITE_TRUNKS`.
+    since_level_6.retain(|value| value != "16 SERVICE_KIND_SITE_TRUNK");
     assert_eq!(since_level_6, [gated_from_level_7, history_from_level_7].concat());
 }
 

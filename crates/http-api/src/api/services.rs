@@ -29,7 +29,7 @@ struct ExternalServices {
 /// An external service, as observed by one gateway.
 #[derive(Debug, Serialize, JsonSchema)]
 struct ExternalService {
-    /// `pbx`, `pbx-feature`, `trunk`, `inbox-receive`, `inbox-send`, `inbox-routing`, `sent-folder`, `crm`, `webhook`,
+    /// `pbx`, `pbx-feature`, `trunk`, `site-trunk`, `inbox-receive`, `inbox-send`, `inbox-routing`, `sent-folder`, `crm`, `webhook`,
     /// `transcription` or `recording-files`.
     kind: &'static str,
     name: String,

@@ -99,6 +99,7 @@ alarm-webhook-missed-events = webhook { $webhook } missed events that expired be
 alarm-gateway-silent = gateway { $gateway } at site { $site } has stopped reporting
 alarm-pbx-failing = the PBX at site { $site } is failing: { $why }
 alarm-trunk-failing = trunk { $trunk } at site { $site } is failing: { $why }
+alarm-site-trunk-failing = calls from site { $site } to site { $peer } are failing: { $why }
 alarm-inbox-receive-failing = inbox { $inbox } cannot receive messages: { $why }
 alarm-inbox-send-failing = inbox { $inbox } cannot send replies: { $why }
 alarm-crm-failing = CRM lookups at site { $site } are failing: { $why }

@@ -133,6 +133,7 @@ sso-token-status = the token endpoint returned { $status }
 sso-user-changed = the provider now identifies the user as { $principal }
 sso-user-info-malformed = cannot parse the UserInfo response: { $error }
 sso-user-info-status = the UserInfo endpoint returned { $status }
+site-trunk-denied = { $principal } cannot carry the calls of site { $site }; it needs the roles ingress and gateway, and that `site` in centre.toml
 stream-already-attached = the stream is already attached
 stream-already-open = this stream already has an open session
 stream-attach-expected = the first message must be `attach`

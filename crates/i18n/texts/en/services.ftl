@@ -16,6 +16,7 @@ service-state-healthy = healthy
 
 advice-gateway-silent = A gateway process has sent no heartbeat for 30 s, so the state of its services is unknown. Start it, or repair its network: `systemctl status quorumcall-gateway`. If it was removed or downgraded on purpose, run `quorumcall service retire`.
 advice-pbx-failing = The connector cannot control Asterisk, so the site takes no new calls. Start or restart Asterisk, and compare [asterisk] in gateway.toml with ari.conf.
+advice-site-trunk-failing = Callers at this site cannot reach the other site's agents. `quorumcall service list` shows the cause. Open Asterisk's RTP ports (UDP) between the two sites, and run `quorumcall gateway setup` on both PBXs.
 advice-trunk-failing = Outbound calls fail at the trunk. Check its registration and credentials in Asterisk, and your account with the carrier. The alarm clears when a call gets through.
 advice-inbox-receive-failing = New messages wait at the mail server or messenger; Telegram discards them after 24 hours. Check the server and the password or token with `quorumcall gateway check`.
 advice-inbox-send-failing = Replies wait in the outbox and are retried. Check the sending quota, and test the server and the credentials with `quorumcall gateway check`.

@@ -3,6 +3,7 @@
 demo-softphone-hint = Go available there with a headset: an echo test calls you.
 setup-softphone-enabled = Softphones send their audio to { $address }.
 setup-softphone-file-edited-remedy = put `{ $setting }` into the file by hand, or delete the file and run the command again before Asterisk reloads
+setup-site-trunks-variable-missing = { $path } lacks { $name }, which calls between sites need; add it to `channelvars`
 setup-softphone-file-outdated = { $path } lacks { $name }, which softphones need; merge it from the sample in /usr/share/doc/quorumcall/deploy/asterisk
 setup-softphone-ice-disabled = softphones need ICE; remove `icesupport = no` from rtp.conf
 setup-softphone-invalid = the softphone settings in { $path } are invalid: { $error }

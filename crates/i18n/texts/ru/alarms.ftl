@@ -68,6 +68,7 @@ alarm-webhook-missed-events = вебхук { $webhook } пропустил со�
 alarm-gateway-silent = шлюз { $gateway } на площадке { $site } перестал отправлять отчёты
 alarm-pbx-failing = АТС на площадке { $site } не работает: { $why }
 alarm-trunk-failing = транк { $trunk } на площадке { $site } не работает: { $why }
+alarm-site-trunk-failing = звонки с площадки { $site } на площадку { $peer } не проходят: { $why }
 alarm-inbox-receive-failing = ящик { $inbox } не может получать сообщения: { $why }
 alarm-inbox-send-failing = ящик { $inbox } не может отправлять ответы: { $why }
 alarm-crm-failing = поиск в CRM на площадке { $site } не работает: { $why }

@@ -131,6 +131,7 @@ sso-token-status = конечная точка токенов вернула { $
 sso-user-changed = провайдер теперь определяет пользователя как { $principal }
 sso-user-info-malformed = не удаётся разобрать ответ UserInfo: { $error }
 sso-user-info-status = конечная точка UserInfo вернула { $status }
+site-trunk-denied = { $principal } не может передавать звонки площадки { $site }; нужны роли ingress и gateway и этот `site` в centre.toml
 stream-already-attached = поток уже подключён
 stream-already-open = в этом потоке уже открыт сеанс
 stream-attach-expected = первым сообщением должно быть `attach`

@@ -16,6 +16,7 @@ service-state-healthy = исправен
 
 advice-gateway-silent = Процесс шлюза не отправляет отчёты уже 30 с, поэтому состояние его сервисов неизвестно. Запустите его или восстановите сеть: `systemctl status quorumcall-gateway`. Если он намеренно удалён или возвращён к старой версии, выполните `quorumcall service retire`.
 advice-pbx-failing = Коннектор не может управлять Asterisk, поэтому площадка не принимает новые звонки. Запустите или перезапустите Asterisk и сверьте [asterisk] в gateway.toml с ari.conf.
+advice-site-trunk-failing = Абоненты этой площадки не могут соединиться с операторами другой. Причину показывает `quorumcall service list`. Откройте RTP-порты Asterisk (UDP) между двумя площадками и выполните `quorumcall gateway setup` на обеих АТС.
 advice-trunk-failing = Исходящие звонки не проходят через транк. Проверьте его регистрацию и учётные данные в Asterisk и счёт у оператора связи. Тревога исчезнет, когда звонок пройдёт.
 advice-inbox-receive-failing = Новые сообщения ждут на почтовом сервере или в мессенджере; Telegram удаляет их через 24 часа. Проверьте сервер и пароль или токен командой `quorumcall gateway check`.
 advice-inbox-send-failing = Ответы ждут в очереди отправки, попытки повторяются. Проверьте квоту отправки, а сервер и учётные данные — командой `quorumcall gateway check`.

@@ -1,6 +1,7 @@
 demo-softphone-hint = Наденьте гарнитуру и станьте там доступны: вам позвонит эхо-тест.
 setup-softphone-enabled = Софтфоны отправляют звук на { $address }.
 setup-softphone-file-edited-remedy = впишите `{ $setting }` в файл вручную или удалите файл и повторите команду до перезагрузки конфигурации Asterisk
+setup-site-trunks-variable-missing = в { $path } нет { $name }, что нужно для звонков между площадками; добавьте в `channelvars`
 setup-softphone-file-outdated = в { $path } нет { $name }, что нужно софтфонам; перенесите из образца в /usr/share/doc/quorumcall/deploy/asterisk
 setup-softphone-ice-disabled = софтфонам нужен ICE; удалите `icesupport = no` из rtp.conf
 setup-softphone-invalid = настройки софтфона в { $path } некорректны: { $error }

@@ -68,6 +68,7 @@ alarm-webhook-missed-events = вебхук { $webhook } пропустив по�
 alarm-gateway-silent = шлюз { $gateway } на майданчику { $site } перестав звітувати
 alarm-pbx-failing = АТС на майданчику { $site } не працює: { $why }
 alarm-trunk-failing = транк { $trunk } на майданчику { $site } не працює: { $why }
+alarm-site-trunk-failing = дзвінки з майданчика { $site } на майданчик { $peer } не проходять: { $why }
 alarm-inbox-receive-failing = скринька { $inbox } не може отримувати повідомлення: { $why }
 alarm-inbox-send-failing = скринька { $inbox } не може надсилати відповіді: { $why }
 alarm-crm-failing = пошук у CRM на майданчику { $site } не працює: { $why }

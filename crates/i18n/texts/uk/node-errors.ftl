@@ -131,6 +131,7 @@ sso-token-status = кінцева точка токенів повернула {
 sso-user-changed = провайдер тепер визначає користувача як { $principal }
 sso-user-info-malformed = не вдається розібрати відповідь UserInfo: { $error }
 sso-user-info-status = кінцева точка UserInfo повернула { $status }
+site-trunk-denied = { $principal } не може передавати дзвінки майданчика { $site }; потрібні ролі ingress і gateway та цей `site` у centre.toml
 stream-already-attached = потік уже під’єднано
 stream-already-open = у цьому потоці вже відкрито сеанс
 stream-attach-expected = першим повідомленням має бути `attach`

@@ -16,6 +16,7 @@ service-state-healthy = справний
 
 advice-gateway-silent = Процес шлюзу не звітує вже 30 с, тож стан його сервісів невідомий. Запустіть його або відновіть мережу: `systemctl status quorumcall-gateway`. Якщо його навмисно вилучено чи повернуто до старої версії, виконайте `quorumcall service retire`.
 advice-pbx-failing = Конектор не може керувати Asterisk, тож майданчик не приймає нових дзвінків. Запустіть або перезапустіть Asterisk і звірте [asterisk] у gateway.toml з ari.conf.
+advice-site-trunk-failing = Абоненти цього майданчика не можуть з’єднатися з операторами іншого. Причину показує `quorumcall service list`. Відкрийте RTP-порти Asterisk (UDP) між двома майданчиками й виконайте `quorumcall gateway setup` на обох АТС.
 advice-trunk-failing = Вихідні дзвінки не проходять через транк. Перевірте його реєстрацію й облікові дані в Asterisk та рахунок в оператора зв’язку. Тривога зникне, коли дзвінок пройде.
 advice-inbox-receive-failing = Нові повідомлення чекають на поштовому сервері або в месенджері; Telegram видаляє їх через 24 години. Перевірте сервер і пароль або токен командою `quorumcall gateway check`.
 advice-inbox-send-failing = Відповіді чекають у черзі надсилання, спроби повторюються. Перевірте квоту надсилання, а сервер і облікові дані — командою `quorumcall gateway check`.

@@ -1,6 +1,7 @@
 demo-softphone-hint = Надіньте гарнітуру й станьте там доступними: вам подзвонить ехо-тест.
 setup-softphone-enabled = Софтфони надсилають звук на { $address }.
 setup-softphone-file-edited-remedy = впишіть `{ $setting }` у файл вручну або видаліть файл і повторіть команду до перезавантаження конфігурації Asterisk
+setup-site-trunks-variable-missing = у { $path } немає { $name }, що потрібно для дзвінків між майданчиками; додайте до `channelvars`
 setup-softphone-file-outdated = у { $path } немає { $name }, що потрібно софтфонам; перенесіть зі зразка в /usr/share/doc/quorumcall/deploy/asterisk
 setup-softphone-ice-disabled = софтфонам потрібен ICE; видаліть `icesupport = no` з rtp.conf
 setup-softphone-invalid = налаштування софтфона в { $path } некоректні: { $error }

@@ -207,9 +207,13 @@ impl Channel {
     /// this is not a PJSIP channel.
     ///
     /// For a softphone, returns its name in the cluster, or `None` until the channel has its variables.
+    /// An automatic trunk is named after its site, as a hand-written one is, if that site is known.
     pub fn phone(&self) -> Option<&str> {
         match phone_of(&self.name)? {
             softphone::ENDPOINT => self.variable(softphone::PHONE_VARIABLE),
+            endpoint @ crate::site_trunks::ENDPOINT => {
+                self.variable(crate::site_trunks::SITE_VARIABLE).or(Some(endpoint))
+            }
             endpoint => Some(endpoint),
         }
     }

@@ -41,6 +41,11 @@ pub async fn ari_get(login: &AriLogin, path: &str) -> Result<Option<serde_json::
     body.map(|body| serde_json::from_slice(&body)).transpose().map_err(|error| error.to_string())
 }
 
+/// Sends a request whose response is not needed. A missing resource is no error.
+pub async fn ari_send(login: &AriLogin, method: Method, path: &str) -> Result<(), String> {
+    send(login, method, path, QUERY_TIMEOUT).await.map(drop).map_err(|error| error.to_string())
+}
+
 /// Returns the response's body, or `None` for a 404 from ARI.
 pub(super) async fn send(
     login: &AriLogin,

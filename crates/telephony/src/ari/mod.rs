@@ -27,7 +27,7 @@ pub use event::{
     is_monitor_channel, phone_of,
 };
 pub use files::RecordingFiles;
-pub use http::{BoxError, ari_get};
+pub use http::{BoxError, ari_get, ari_send};
 pub use link::{AriLink, AriLogin, AriMessage};
 pub use request::{
     Request, address_of_record, auto_answer_header, encode_segment, list_bridges, list_channels,

@@ -28,7 +28,8 @@ use crate::softphone::{MUTED_VARIABLE, PHONE_VARIABLE};
 const RINGBACK_DURATION: Duration = Duration::from_secs(1);
 /// Channel variables reserved for the connector. All other `QC_…` variables become contact
 /// attributes.
-const RESERVED_VARIABLES: [&str; 7] = [
+const RESERVED_VARIABLES: [&str; 8] = [
+    crate::site_trunks::SITE_VARIABLE,
     "QC_CONTACT",
     "QC_TOKEN",
     "QC_OUTCOME",

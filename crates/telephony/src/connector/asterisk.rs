@@ -113,6 +113,7 @@ impl Connector {
                     self.poll_erasures();
                 }
                 self.request_version();
+                self.site_trunks.on_asterisk_connected();
                 let application = self.context.config.asterisk.application.clone();
                 self.request(Request::filter(&application, &FILTERED_EVENTS));
                 // Subscribe to this site's phones, to see their transfers even in calls hosted by

@@ -91,6 +91,8 @@ pub(super) enum BackgroundResult {
     AgentDialled(DialledCall),
     /// Whether the cluster allows the agent's outbound call.
     OutboundVerdict { contact: String, is_allowed: bool },
+    /// Whether the PBX at the other end of the automatic trunk to `site` responds.
+    SiteTrunk { site: String, is_up: bool },
     /// The cluster's current nodes.
     Nodes(Vec<NodeAddress>),
     /// The names of recordings to delete because their customers' data has been erased.
@@ -200,6 +202,7 @@ impl Connector {
                 self.with_call(&about, |call| call.on_work_result(command, result));
                 self.background.retry = Retry::default();
             }
+            BackgroundResult::SiteTrunk { site, is_up } => self.on_site_trunk_state(site, is_up),
             BackgroundResult::TrunkReported(committed) => {
                 self.capacity_reports =
                     super::trunk_limits::CapacityReports { committed, is_pending: false }

@@ -61,6 +61,7 @@ use crate::prompts::PromptService;
 use crate::queue_log::QueueLog;
 use crate::recording_upload::{PartEvent, RecordingUploader};
 use crate::recordings::Archive;
+use crate::site_trunks::SiteTrunks;
 use crate::status::ConnectorStatus;
 use crate::trunk::TrunkMonitor;
 use crate::trunk::TrunkUsage;
@@ -172,6 +173,7 @@ pub struct Connector {
     /// `None` if the site cannot dial external numbers.
     trunk: Option<TrunkMonitor>,
     trunk_usage: TrunkUsage,
+    site_trunks: SiteTrunks,
     outbox: Outbox,
     capacity_reports: trunk_limits::CapacityReports,
     pbx_features: pbx_features::PbxFeatures,
@@ -234,6 +236,7 @@ impl Connector {
             customer_channels: CustomerChannels::default(),
             trunk: config.phones.outside.as_ref().map(|it| TrunkMonitor::new(it, &config.services)),
             trunk_usage: TrunkUsage::new(config.phones.trunk.clone()),
+            site_trunks: cluster.start_site_trunks(&config, &background),
             capacity_reports: Default::default(),
             outbox: Outbox::start(&config, prompt_service.client()),
             pbx_features: Default::default(),

@@ -15,10 +15,12 @@ use upstream::discovery::{NodeAddress, connect, discover, query_cluster};
 use upstream::side::{SharedSide, connection_params};
 
 use super::Connector;
-use super::background_requests::BackgroundResult;
+use super::background_requests::{BackgroundRequests, BackgroundResult};
 use crate::call::Call;
 use crate::cluster::directory::Directory;
+use crate::config::ConnectorConfig;
 use crate::error::ConnectorError;
+use crate::site_trunks::SiteTrunks;
 
 /// The number of sites to which the connector keeps a stream open. With a stream to a node at each,
 /// losing one site causes no interruption.
@@ -93,6 +95,19 @@ impl ClusterAccess {
         true
     }
 
+    /// Starts the trunks to other sites. They use the cluster's nodes, in island mode too.
+    pub fn start_site_trunks(
+        &self,
+        config: &ConnectorConfig,
+        background: &BackgroundRequests,
+    ) -> SiteTrunks {
+        let (identity, sender) = (self.identity.clone(), background.sender.clone());
+        SiteTrunks::start(config.clone(), identity, self.nodes.clone(), move |site, is_up| {
+            // The connector may have exited.
+            _ = sender.send(BackgroundResult::SiteTrunk { site: site.to_owned(), is_up });
+        })
+    }
+
     /// Opens the ingress streams, which carry contact commands and events, to the known cluster
     /// nodes.
     pub fn open_streams(&self, timeout: Duration, sides: &SharedSide) -> Ingress {
@@ -144,6 +159,7 @@ impl Connector {
         // Requests in flight continue with the old nodes.
         if Arc::make_mut(&mut self.cluster).update_nodes(self.context.config.site.as_str(), nodes) {
             self.share_client();
+            self.site_trunks.set_nodes(self.cluster.nodes.clone());
             self.phones.agents.update_endpoints(self.cluster.endpoints.clone());
             self.streams.successor = Some(self.open_ingress_streams());
         }

@@ -32,6 +32,9 @@ const DEFAULT_PROBE_INTERVAL: Duration = Duration::from_secs(60);
 /// The default for Asterisk's qualify timeout (the time a phone or trunk has to answer SIP
 /// OPTIONS). Used if Asterisk reports no timeout. This is also Asterisk's own default.
 const DEFAULT_PROBE_TIMEOUT: Duration = Duration::from_secs(3);
+/// The interval between checks of the holds on an automatic trunk that is down. The other site's
+/// connector can restart meanwhile.
+const SITE_TRUNK_CHECK_PERIOD: Duration = Duration::from_secs(10);
 /// The upper bound, in seconds, for an endpoint's qualify interval and qualify timeout in Asterisk.
 const PROBE_S_MAX: f64 = 86_400.0;
 /// The Q.850 cause that Asterisk uses for a media timeout.
@@ -164,6 +167,12 @@ impl Connector {
         if self.phones.offline.states_request != Some(number) {
             return false;
         }
+        // The first offer must not depend on the relay's own query.
+        self.context
+            .config
+            .phones
+            .endpoints
+            .update(&serde_json::from_str(body).unwrap_or_default());
         for endpoint in offline_endpoints(body) {
             if let Some(trunk) = &self.trunk {
                 trunk.on_endpoint_state(&endpoint, "offline");
@@ -181,6 +190,19 @@ impl Connector {
         match endpoint.is_offline() {
             true => self.on_endpoint_offline(&endpoint.resource, true),
             false => self.phones.offline.mark_online(&endpoint.resource),
+        }
+    }
+
+    /// Handles the state of the automatic trunk to `site`, which the relay probes instead of Asterisk.
+    pub(super) fn on_site_trunk_state(&mut self, site: String, is_up: bool) {
+        let (offline, now) = (&mut self.phones.offline, Instant::now());
+        if is_up {
+            offline.mark_online(&site);
+        } else if offline.mark_offline(&site, true, now)
+            && let Some(trunk) = offline.offline_since(&site, now)
+        {
+            trunk.probe_period = SITE_TRUNK_CHECK_PERIOD;
+            self.check_offline_holds(site, now);
         }
     }
 

@@ -362,7 +362,8 @@ impl Connector {
             } else if consulted.is_none() && is_here.await {
                 None // A local phone takes precedence, even without an agent.
             } else {
-                let remote_agent = match consulted {
+                // The shared endpoint of the automatic trunks names no site.
+                let remote_agent = match consulted.filter(|it| it != crate::site_trunks::ENDPOINT) {
                     Some(trunk) => {
                         directory
                             .agent_of(&dialled, shared.config.phones.site_of_trunk(&trunk))

@@ -29,6 +29,7 @@ mod restores;
 mod scripts;
 mod services;
 mod sign_in;
+mod site_trunks;
 mod voicemail;
 mod workforce;
 
@@ -92,6 +93,7 @@ features!(
     scripts,
     services,
     sign_in,
+    site_trunks,
     voicemail,
     workforce
 );

@@ -44,6 +44,7 @@ pub(super) const METHODS: &[Method] = &[
     Method::new("/quorumcall.api.v1.Services/Submit", AnyOf(&[Operator, Admin]), Commands)
         .administrative(),
     Method::new("/quorumcall.api.v1.Services/GetLookupSecret", AnyOf(&[Admin, Gateway]), Denied),
+    Method::new("/quorumcall.api.v1.Services/GetTicketKey", AnyOf(&[Gateway]), Denied),
 ];
 pub(super) const SECTIONS: &[SessionSection] = &[];
 pub(super) const GAUGES: &[StateGauge] = &[
@@ -146,6 +147,17 @@ impl<RT: AsyncRuntime> Services for ServiceHealthApi<RT> {
         Ok(Response::new(api::LookupSecret { secret }))
     }
 
+    /// Derives the key from the lookup key, since learners and their islands lack the CA key. CRMs
+    /// get only another derivative.
+    async fn get_ticket_key(
+        &self,
+        message: Request<api::GetTicketKeyRequest>,
+    ) -> Result<Response<api::TicketKey>, Status> {
+        let key = self.read_lookup_key(authenticated_caller(&message)?).await?;
+        let key = sha256(&[b"quorumcall browser tickets", &key.to_be_bytes()]);
+        Ok(Response::new(api::TicketKey { key: key.to_vec().into() }))
+    }
+
     async fn report(
         &self,
         message: Request<api::ReportServicesRequest>,
@@ -201,7 +213,8 @@ impl<RT: AsyncRuntime> Services for ServiceHealthApi<RT> {
 /// then expected to be down.
 fn count_failing(gateway: &GatewayHealth, site: Option<SiteState>) -> usize {
     let is_expected = |kind| {
-        site == Some(SiteState::Drained) && matches!(kind, ServiceKind::Pbx | ServiceKind::Trunk)
+        site == Some(SiteState::Drained)
+            && matches!(kind, ServiceKind::Pbx | ServiceKind::Trunk | ServiceKind::SiteTrunk)
     };
     gateway.services.iter().filter(|it| it.state.is_failing() && !is_expected(it.kind)).count()
 }

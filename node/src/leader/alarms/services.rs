@@ -54,7 +54,13 @@ impl ServiceAlarms {
             }
             for service in &gateway.services {
                 let Some((id, alarm)) = service_alarm(service, site, is_in_use) else { continue };
-                if service.state.is_failing() {
+                if service.kind == ServiceKind::SiteTrunk
+                    && !(has_working_pbx(centre, site.as_str())
+                        && has_working_pbx(centre, service.name.as_str()))
+                {
+                    // The cause has its own alarm.
+                    healthy.insert(id);
+                } else if service.state.is_failing() {
                     failing.entry(id).or_insert((alarm, 0));
                 } else if service.state == ServiceState::Healthy {
                     healthy.insert(id);
@@ -73,6 +79,15 @@ impl ServiceAlarms {
     }
 }
 
+/// Returns whether `site` is reachable, and its gateway reports a healthy PBX.
+fn has_working_pbx(centre: &Centre, site: &str) -> bool {
+    let mut sites = centre.tables().sites().filter(|it| it.id().as_str() == site);
+    let gateways = centre.gateways().filter(|gateway| gateway.site.as_str() == site);
+    let mut services = gateways.flat_map(|gateway| &gateway.services);
+    sites.any(|it| !it.silent && it.state != SiteState::Lost)
+        && services.any(|it| it.kind == ServiceKind::Pbx && it.state == ServiceState::Healthy)
+}
+
 /// Returns the alarm that `service` raises when it fails. An alarm is critical if customers cannot
 /// be served.
 fn service_alarm(
@@ -85,6 +100,9 @@ fn service_alarm(
         ServiceKind::Pbx => (site.to_string(), alarm::pbx_failing(site, why), is_site_in_use),
         ServiceKind::Trunk => {
             (format!("{name}@{site}"), alarm::trunk_failing(name, site, why), is_site_in_use)
+        }
+        ServiceKind::SiteTrunk => {
+            (format!("{name}@{site}"), alarm::site_trunk_failing(site, name, why), is_site_in_use)
         }
         ServiceKind::InboxReceive => {
             (name.to_string(), alarm::inbox_receive_failing(name, why), true)
@@ -101,6 +119,9 @@ fn service_alarm(
         }
         ServiceKind::PbxFeature => {
             (format!("{name}@{site}"), pbx_feature_text(site, name.as_str()), false)
+        }
+        ServiceKind::HttpsName => {
+            (format!("{name}@{site}"), alarm::https_name_failing(site, name), false)
         }
         ServiceKind::SentFolder => (name.to_string(), alarm::sent_folder_failing(name, why), false),
         // Many queues usually share one CRM.

@@ -53,6 +53,7 @@ const SERVICES: [&str; 43] = [
     "quorumcall.api.v1.Seat",
     "quorumcall.api.v1.Services",
     "quorumcall.api.v1.SignIn",
+    "quorumcall.api.v1.SiteTrunks",
     "quorumcall.api.v1.Voicemails",
     "quorumcall.api.v1.Watches",
     "quorumcall.api.v1.Work",

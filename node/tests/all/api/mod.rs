@@ -31,5 +31,6 @@ mod reports;
 mod rolling;
 mod scopes;
 mod sent_files;
+mod site_trunks;
 mod watches;
 mod workspace;

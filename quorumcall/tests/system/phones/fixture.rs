@@ -282,13 +282,31 @@ impl PhoneFixture {
 
     /// Starts the Lviv connector, which stays on the side with the quorum when Kyiv is partitioned.
     pub fn start_lviv_connector(&self, asterisk: &Asterisk) -> Connector {
-        let mut connector = self.connector("lviv", asterisk, "");
+        self.start_connector_from(source_address(REMOTE_NODES[0]), "lviv", asterisk)
+    }
+
+    /// Starts a connector that reaches the nodes from `source`. Automatic trunks send audio there.
+    pub fn start_connector_from(
+        &self,
+        source: IpAddr,
+        site: &str,
+        asterisk: &Asterisk,
+    ) -> Connector {
+        let mut connector = self.connector(site, asterisk, "");
         let path = connector.dir.join("gateway.toml");
         let settings = fs::read_to_string(&path).expect("a configuration");
-        let source = format!("source = \"{}\"\n", source_address(REMOTE_NODES[0]));
-        fs::write(&path, source + &settings).expect("writable");
+        fs::write(&path, format!("source = \"{source}\"\n{settings}")).expect("writable");
         connector.start();
         connector
+    }
+
+    /// Waits until the automatic trunks between two sites have carried audio in both directions.
+    pub fn wait_for_site_trunks(&self) {
+        self.operator.watch_until(&["service", "list"], |json| {
+            let all = json["services"].as_array().map_or(&[][..], Vec::as_slice);
+            all.iter().filter(|it| it["kind"] == "site-trunk" && it["state"] == "healthy").count()
+                == 2
+        });
     }
 
     /// Configures a connector whose only cluster endpoint is `node`, without starting it.

@@ -9,7 +9,7 @@ use crate::ari::{Request, auto_answer_header};
 use crate::call::hold::Hold;
 use crate::call::leg::{AcceptStage, Leg, LegStage, PhoneLocation};
 use crate::call::{Call, CallAction, CallKind, RequestPurpose};
-use crate::softphone;
+use crate::{site_trunks, softphone};
 
 /// The offer and the phone for which a channel is created.
 pub(super) struct LegTarget<'a> {
@@ -133,6 +133,9 @@ impl Call {
         let is_remote = location == PhoneLocation::Remote;
         let is_softphone = softphone::is_softphone(&phone.name);
         variables.extend(softphone::variables(&phone.name, is_remote));
+        if endpoint_of(&endpoint) == site_trunks::ENDPOINT {
+            variables.push((site_trunks::SITE_VARIABLE, phone.site.clone()));
+        }
         if is_remote || is_softphone {
             variables.push(("PJSIP_HEADER(add,X-QC-Contact)", contact.to_owned()));
             variables.push(("PJSIP_HEADER(add,X-QC-Token)", token.to_string()));
@@ -153,6 +156,7 @@ impl Call {
         self.request_with_reply(request, purpose);
         let endpoint = match endpoint_of(&endpoint) {
             softphone::ENDPOINT => phone.name.clone(),
+            site_trunks::ENDPOINT => phone.site.clone(),
             endpoint => endpoint.to_owned(),
         };
         let acceptance =

@@ -54,6 +54,7 @@ fn shared() -> Arc<CallContext> {
         numbers: NumberPlan::default(),
         flows: Default::default(),
         phones: PhoneRoutes {
+            endpoints: Default::default(),
             trunk: Default::default(),
             sites: BTreeMap::new(),
             outside: Some("PJSIP/{number}@trunk".into()),

@@ -1,10 +1,12 @@
 //! Calls whose caller and agent are at different sites, connected by a trunk.
 
+use std::net::UdpSocket;
+
 use phone_lab::{Asterisk, Call, Config, Phone, network, with_asterisk};
 
 use crate::phones::calls::outbound::EXTERNAL_ROUTE;
 use crate::phones::connect_call;
-use crate::phones::fixture::{PhoneFixture, poll_until};
+use crate::phones::fixture::PhoneFixture;
 
 pub const TWO_SITES: &str = r#"
 [[queue]]
@@ -34,9 +36,21 @@ phone = "borys"
 queues = { sales = 1, support = 1 }
 "#;
 
-/// Dial plan that routes calls from Lviv to the agent Borys in Kyiv.
-const ROUTE_TO_BORYS: &str = "[from-agents]\nexten => borys,1,Dial(PJSIP/borys@kyiv,30)\n";
-const ROUTE_TO_LENA: &str = "[from-agents]\nexten => lena,1,Dial(PJSIP/lena@lviv,30)\n";
+/// Dial plan that routes calls from Lviv to the agent Borys in Kyiv, over the automatic trunk.
+const ROUTE_TO_BORYS: &str = "[from-agents]\nexten => borys,1,Set(_QC_PEER_SITE=kyiv)\n\
+    same => n,Dial(PJSIP/kyiv+borys@quorumcall-sites,30)\n";
+/// Without the site's variable, a transfer finds the colleague by the unique name of the phone.
+const ROUTE_TO_LENA: &str =
+    "[from-agents]\nexten => lena,1,Dial(PJSIP/lviv+lena@quorumcall-sites,30)\n";
+
+/// Asks Kyiv's relay, from a socket that is not Asterisk's, to ring Lena.
+fn send_foreign_invite() {
+    let invite = "INVITE sip:lviv+lena@127.0.1.11:5071 SIP/2.0\r\n\
+        Via: SIP/2.0/UDP 127.0.1.10:5060;branch=z9hG4bK1\r\nFrom: <sip:stranger@pbx>;tag=1\r\n\
+        To: <sip:lena@pbx>\r\nCall-ID: 1\r\nCSeq: 1 INVITE\r\nContact: <sip:pbx>\r\n\r\n";
+    let socket = UdpSocket::bind("127.0.1.10:0").expect("a free port");
+    socket.send_to(invite.as_bytes(), "127.0.1.11:5071").expect("a local address");
+}
 
 /// Performs an attended transfer to the colleague `name`. The phone signals the transfer on the
 /// caller's leg, or on the colleague's leg if `on_colleague_leg` is set.
@@ -74,12 +88,13 @@ fn remote_phone_rings_transfers_and_survives_asterisk_stop() {
             kyiv.append("extensions.conf", EXTERNAL_ROUTE).append("extensions.conf", ROUTE_TO_LENA);
         let lviv = Config::new("lviv", 2).queue("601", "sales").phone("lena", "301");
         let lviv = lviv.append("extensions.conf", ROUTE_TO_BORYS);
-        let kyiv = Asterisk::start(kyiv.trunk_to_site("lviv", 2));
-        let mut lviv = Asterisk::start(lviv.trunk_to_site("kyiv", 1).music("lviv's music"));
-        let _connectors =
-            [centre.start_connector("kyiv", &kyiv), centre.start_connector("lviv", &lviv)];
+        let kyiv = Asterisk::start(kyiv.automatic_trunks());
+        let mut lviv = Asterisk::start(lviv.automatic_trunks().music("lviv's music"));
+        let _in_kyiv = centre.start_connector_from(kyiv.sip_address().ip(), "kyiv", &kyiv);
+        let mut in_lviv = centre.start_connector_from(lviv.sip_address().ip(), "lviv", &lviv);
         let (lena, borys, ann) = (lviv.phone("lena"), kyiv.phone("borys"), kyiv.caller("ann"));
-        poll_until("the trunk is up", || kyiv.run_cli("pjsip show contacts").contains("lviv"));
+        centre.wait_for_site_trunks();
+        send_foreign_invite();
 
         lena.call("*45").until_ended().await;
         centre.wait_until_ready("lena");
@@ -89,7 +104,10 @@ fn remote_phone_rings_transfers_and_survives_asterisk_stop() {
         lenas.answer();
         call.until_hears("lena").await;
         lenas.until_hears("ann").await;
+        // Asterisk retransmits the hold until the relay is back.
+        in_lviv.kill();
         lenas.hold().await;
+        in_lviv.start();
         call.until_hears("music").await;
         lenas.resume().await;
         call.until_hears("lena").await;
