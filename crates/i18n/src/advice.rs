@@ -108,6 +108,7 @@ const ALARM_EXPLANATIONS: &[(&[&str], AlarmExplanation)] = &[
     (&["profile-too-fast"], || tr!("advice-node-high-latency")),
     (&["clock-off"], || tr!("advice-clock-skew")),
     (&["disk-full"], || tr!("advice-disk-full")),
+    (&["ssh-unavailable"], || tr!("advice-ssh-unavailable")),
     (&["files-lost"], || tr!("advice-files-lost")),
     (&["files-filling"], || tr!("advice-files-filling")),
     (&["recordings-filling"], || tr!("advice-recordings-filling")),
@@ -119,6 +120,7 @@ const ALARM_EXPLANATIONS: &[(&[&str], AlarmExplanation)] = &[
     (&["certificate-ends"], || tr!("advice-node-certificate")),
     (&["certificate-expires"], || tr!("advice-client-certificate")),
     (&["https-certificate-expires"], || tr!("advice-https-certificate")),
+    (&["https-name-failing"], || tr!("advice-https-name-failing")),
     (&["api-key-expires", "ssh-key-expires", "join-token-expires", "credentials-expire"], || {
         tr!("advice-credential-expiry")
     }),
@@ -185,6 +187,7 @@ fn suggested_commands(kind: &str) -> (&'static str, Option<&'static str>) {
         | "sent-folder-failing"
         | "pbx-feature-failing"
         | "crm-failing"
+        | "https-name-failing"
         | "webhook-failing"
         | "recording-files-failing"
         | "transcription-failing" => ("service list", None),

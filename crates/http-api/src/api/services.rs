@@ -30,7 +30,7 @@ struct ExternalServices {
 #[derive(Debug, Serialize, JsonSchema)]
 struct ExternalService {
     /// `pbx`, `pbx-feature`, `trunk`, `site-trunk`, `inbox-receive`, `inbox-send`, `inbox-routing`, `sent-folder`, `crm`, `webhook`,
-    /// `transcription` or `recording-files`.
+    /// `transcription`, `recording-files` or `https-name`.
     kind: &'static str,
     name: String,
     /// The gateway's site.

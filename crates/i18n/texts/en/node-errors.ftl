@@ -5,6 +5,7 @@ access-forwarder-unauthenticated = forwarding an API key requires a client certi
 access-no-certificate = no client certificate was presented
 access-not-ssh-login = the request does not come from an SSH login
 access-ssh-unsupported = SSH login is not supported on this node
+acme-challenge-invalid = the ACME challenge is malformed or too long
 api-key-invalid = the API key is unknown, revoked or expired
 api-key-no-quorum = cannot verify the API key: no quorum; try again
 api-key-not-accepted = { $path } does not accept API keys

@@ -3,6 +3,7 @@ access-forwarder-unauthenticated = для передачи ключа API нуж
 access-no-certificate = клиентский сертификат не предъявлен
 access-not-ssh-login = запрос поступил не из сеанса SSH
 access-ssh-unsupported = этот узел не поддерживает вход по SSH
+acme-challenge-invalid = ответ на проверку ACME некорректен или слишком длинный
 api-key-invalid = ключ API неизвестен, отозван или просрочен
 api-key-no-quorum = не удаётся проверить ключ API: нет кворума; повторите попытку
 api-key-not-accepted = { $path } не принимает ключи API

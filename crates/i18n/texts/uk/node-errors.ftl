@@ -3,6 +3,7 @@ access-forwarder-unauthenticated = для передавання ключа API 
 access-no-certificate = клієнтський сертифікат не надано
 access-not-ssh-login = запит надійшов не із сеансу SSH
 access-ssh-unsupported = цей вузол не підтримує вхід через SSH
+acme-challenge-invalid = відповідь на перевірку ACME некоректна або задовга
 api-key-invalid = ключ API невідомий, відкликаний або прострочений
 api-key-no-quorum = не вдається перевірити ключ API: немає кворуму; спробуйте ще раз
 api-key-not-accepted = { $path } не приймає ключів API
