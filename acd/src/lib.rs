@@ -172,6 +172,7 @@ pub use views::{board, census, explain, impact, preview};
 /// every replica. The `agent` and `node` roles are not granted manually. They derive from the
 /// roster and from membership, so they cannot outlive either.
 pub mod roles {
+    pub use crate::apply::access::owners::{owned_node, owner_principal};
     pub use crate::command::permissions::{is_administration, needed, needed_at};
     pub use crate::state::principal::Principal;
     pub use crate::values::roles::*;

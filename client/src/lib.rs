@@ -48,7 +48,7 @@
 //! | `certificates` | keys, certificate issuance and renewal, join tokens |
 //! | `calls` | queries, administration, backups, dashboards, [`commands`], [`watch`], [`webhook`] |
 //! | `connection` | [`Client`], identities, mutual TLS, [`ssh_login`], retries and failover |
-//! | `secrets` | API keys, session secrets, invitations |
+//! | `secrets` | API keys, session secrets, invitations, SSH keys |
 //! | `sections` | the features' parts of an agent's session: [`Sections`] |
 //! | `json` | [`live`], [`counters`], [`period`], [`quality`], [`responses`], [`scores`], [`surveys`], [`record`], [`message`], [`transcript`], [`incident`], [`ivr`], [`rebalancing`], [`resilience`], [`backups`], [`labels`] |
 
@@ -95,6 +95,7 @@ pub use proto::ATTACHMENT_BYTES_MAX;
 pub use secrets::api_key::ApiKey;
 pub use secrets::bearer::{Bearer, SessionSecret};
 pub use secrets::invitation::Invitation;
+pub use secrets::ssh_key::{SshKeyError, SshPublicKey};
 pub use sections::{Sections, SessionSection};
 pub use streams::desktop::{Desktop, DesktopUpdate};
 pub use streams::endpoint::Endpoint;

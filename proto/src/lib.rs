@@ -115,6 +115,10 @@ pub const ATTACHMENT_BYTES_MAX: usize = 10 << 20;
 #[doc(alias = "SSH_LOGIN_ALPN")]
 pub const VISIT_PROTOCOL: &[u8] = b"quorumcall-visit";
 
+/// The prefix of an ALPN protocol id that the owner of a node's directory offers beside `h2`. The
+/// rest is the owner's principal, for which the node's certificate then stands.
+pub const OWNER_PROTOCOL_PREFIX: &[u8] = b"quorumcall-owner/";
+
 /// The suffix of the HTTP/2 `:authority` in calls addressed to an island (a partitioned site that
 /// serves its own callers).
 const ISLAND_SUFFIX: &str = ".quorumcall.internal";

@@ -71,8 +71,8 @@ enum Command {
     /// Five nodes run as separate processes; simulated customers call, chat and abandon, and sixty
     /// agents answer. You can kill a site while the demo runs. Ctrl-C stops all its processes.
     Demo(DemoArgs),
-    /// Handle SSH logins for sshd on a node's machine. See docs/ssh.md for the setup.
-    #[command(subcommand, hide = true)]
+    /// Set up SSH log-in to the console on this machine.
+    #[command(subcommand)]
     Ssh(SshVerb),
     /// Open the console (the default without a command).
     Console(ConsoleArgs),
@@ -275,7 +275,7 @@ fn dispatch(program: CommandLine, out: &mut impl Write, err: &mut impl Write) ->
         Command::Restore(args) => return node::program::restore(&args),
         Command::Gateway(verb) => verb.run(options.output),
         Command::Serve(args) => serve::run(&args, &options).map(|()| String::new().into()),
-        Command::Ssh(verb) => Ok(verb.authorized_keys_output()),
+        Command::Ssh(verb) => verb.run(),
         Command::Replay(args) => lab::replay::run(&args, err),
         Command::Bench(args) => lab::bench::run(&args, err),
         Command::Import(verb) => verb.run(options.output).map(CommandOutput::from),

@@ -1,5 +1,5 @@
 //! `quorumcall ssh`: the commands that `sshd` runs on a node's host so that users log in under
-//! their own identity.
+//! their own identity, and the command that sets this up.
 //!
 //! ```text
 //! AuthorizedKeysCommand       quorumcall ssh keys UID KIND KEY   ─▶ the key, with a forced command and ticket
@@ -7,11 +7,17 @@
 //! forced command              quorumcall ssh enter TICKET        ─▶ the console, or a single command
 //! ```
 
+mod machine;
+mod self_test;
+mod set_up;
+mod sshd;
+
 use std::env;
 use std::ffi::OsString;
 use std::fs;
 use std::io::IsTerminal;
 use std::net::IpAddr;
+use std::os::unix::net::UnixStream;
 use std::path::{Path, PathBuf};
 
 use acd::ids::PrincipalId;
@@ -19,18 +25,23 @@ use clap::Subcommand;
 use cli::{CommandOutput, ErrorCode, Failure};
 use client::ssh_login::{SshSession, ticket_for_certificate, ticket_for_key};
 use i18n::{localise_received, tr};
+use node::ssh_login::{SERVICE_SOCKET, USER_SOCKET};
 
+use self::set_up::SetUpArgs;
 use crate::ssh_certificate::Certificate;
 
-/// Default path of the Unix socket on which the local node accepts SSH logins.
-const SOCKET: &str = "/run/quorumcall/ssh";
 /// Default path of the file that lists the CAs trusted to sign OpenSSH user certificates.
 const TRUSTED_CA_FILE: &str = "/etc/quorumcall/ssh-authority.pub";
 
-/// Subcommands invoked by `sshd`.
+/// SSH subcommands. `sshd` invokes the hidden ones.
 #[derive(Debug, Subcommand)]
 pub enum SshVerb {
+    /// Let users with a registered key log in to the console on this machine. Run as root.
+    ///
+    /// Creates the shared account, configures and reloads sshd, and tests a log-in. See docs/ssh.md.
+    SetUp(SetUpArgs),
     /// Print the authorized_keys line for a key, or nothing if the key is not authorised.
+    #[command(hide = true)]
     Keys {
         /// UID of the login account (%U).
         uid: u32,
@@ -38,42 +49,57 @@ pub enum SshVerb {
         kind: String,
         /// Public key (%k).
         key: String,
-        /// Path of the node's socket.
-        #[arg(long, value_name = "FILE", default_value = SOCKET)]
-        socket: PathBuf,
+        /// Path of the node's socket. Default: that of the node on this machine.
+        #[arg(long, value_name = "FILE")]
+        socket: Option<PathBuf>,
         /// File with the public keys of trusted SSH CAs, one per line.
         #[arg(long, value_name = "FILE", default_value = TRUSTED_CA_FILE)]
         authorities: PathBuf,
     },
     /// Log in with a ticket, then open the console or run the command passed to ssh.
+    #[command(hide = true)]
     Enter {
         /// Login ticket, valid for one SSH connection.
         ticket: String,
         /// Path of the node's socket.
-        #[arg(long, value_name = "FILE", default_value = SOCKET)]
+        #[arg(long, value_name = "FILE", default_value = SERVICE_SOCKET)]
         socket: PathBuf,
     },
 }
 
 impl SshVerb {
-    /// Returns the `authorized_keys` line that `sshd` requests for a user's key. Rejections go to
-    /// standard error, which `sshd` logs.
-    pub fn authorized_keys_output(&self) -> CommandOutput {
-        let Self::Keys { uid, kind, key, socket, authorities } = self else {
-            return String::new().into();
+    /// Runs a subcommand other than `enter`, which [`log_in`] handles.
+    ///
+    /// `keys` prints the `authorized_keys` line that `sshd` requests for a user's key. Rejections go
+    /// to standard error, which `sshd` logs.
+    pub fn run(&self) -> Result<CommandOutput, Failure> {
+        let (uid, kind, key, socket, authorities) = match self {
+            Self::SetUp(args) => return args.run(),
+            Self::Keys { uid, kind, key, socket, authorities } => {
+                (*uid, kind, key, socket.clone().unwrap_or_else(node_socket), authorities)
+            }
+            Self::Enter { .. } => return Ok(String::new().into()),
         };
         let line = match Certificate::is_certificate_type(kind) {
-            true => line_for_certificate(*uid, (kind, key), socket, authorities),
-            false => line_for_key(*uid, &format!("{kind} {key}"), socket),
+            true => line_for_certificate(uid, (kind, key), &socket, authorities),
+            false => line_for_key(uid, &format!("{kind} {key}"), &socket),
         };
-        match line {
-            Ok(line) => line.into(),
-            Err(why) => {
-                eprintln!("quorumcall: login denied: {why}");
-                String::new().into()
-            }
-        }
+        let line = line.inspect_err(|why| eprintln!("quorumcall: login denied: {why}"));
+        Ok(line.unwrap_or_default().into())
     }
+}
+
+/// Returns the socket on which this machine's node listens, or should listen.
+fn node_socket() -> PathBuf {
+    let is_set_up = Path::new(USER_SOCKET).parent().is_some_and(Path::exists);
+    let listening =
+        [USER_SOCKET, SERVICE_SOCKET].into_iter().find(|it| UnixStream::connect(it).is_ok());
+    listening.unwrap_or(if is_set_up { USER_SOCKET } else { SERVICE_SOCKET }).into()
+}
+
+/// Returns whether `text` needs no quoting in the settings of `sshd` or in a shell.
+fn is_plain(text: &str) -> bool {
+    text.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"/._-".contains(&byte))
 }
 
 fn line_for_key(uid: u32, key: &str, socket: &Path) -> Result<String, String> {
@@ -111,8 +137,6 @@ fn forced_command(ticket: &str, socket: &Path) -> Result<String, String> {
     let program = env::current_exe().map_err(|error| error.to_string())?;
     let (program, socket) = (program.display().to_string(), socket.display().to_string());
     // Both paths are controlled by root, but special characters could escape the quoting.
-    let is_plain =
-        |text: &str| text.bytes().all(|b| b.is_ascii_alphanumeric() || b"/._-".contains(&b));
     match is_plain(&program) && is_plain(&socket) && is_plain(ticket) {
         true => Ok(format!("{program} ssh enter {ticket} --socket {socket}")),
         false => {

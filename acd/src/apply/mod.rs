@@ -372,9 +372,12 @@ impl Centre {
         assertion.map_or(held, |assertion| assertion.roles.iter().fold(held, Roles::with))
     }
 
-    /// Returns a principal's manually assigned roles, plus `agent` for an agent on the roster and
-    /// `node` for a cluster member.
+    /// Returns a principal's manually assigned roles, plus `agent` for an agent on the roster,
+    /// `node` for a cluster member, and the implicit roles of a member's local owner.
     pub(crate) fn permanent_roles(&self, principal: &PrincipalId) -> Roles {
+        if let Some(roles) = self.owner_roles(principal) {
+            return roles;
+        }
         let by_hand = self.principals.by_key(principal.as_str());
         let mut held = by_hand.map_or(Roles::NONE, |p| p.roles);
         if self.agents.find(principal.as_str()).is_some() {
@@ -455,7 +458,8 @@ impl Centre {
             return true;
         }
         let follows = needed.any_of(Roles::of(&[Role::Agent, Role::Node]))
-            && self.permanent_roles(principal).any_of(needed);
+            && self.permanent_roles(principal).any_of(needed)
+            || self.owner_roles(principal).is_some_and(|roles| roles.any_of(needed));
         let now = self.certificate_time();
         follows || self.assertion(principal, now).is_some_and(|word| word.roles.any_of(needed))
     }

@@ -468,6 +468,9 @@ fn site_metadata(command: &SiteCommand) -> CommandMetadata<'_> {
         .via_dedicated_method("callers are rescued by Administration.SteerSite")
         .previewable(),
         S::Drain { .. } => centre_wide_metadata("site drain", level::BASE, &[Operator]),
+        S::DrainOffDuty { .. } => {
+            centre_wide_metadata("site drain --off-duty", level::WORK_SITES, &[Operator])
+        }
         S::CancelDrain { .. } => {
             centre_wide_metadata("site cancel-drain", level::BASE, &[Operator])
         }
@@ -498,8 +501,13 @@ fn config_metadata(command: &ConfigCommand) -> CommandMetadata<'_> {
         C::ReopenQueue { queue, .. } => {
             steering("queue reopen", &[Supervisor, Operator]).with_subject(queue)
         }
-        C::MoveAgent { agent, .. } => steering("agent move", &[Supervisor]).with_subject(agent),
-        C::EndMove { agent, .. } => steering("agent end-move", &[Supervisor]).with_subject(agent),
+        // See `roles::needed_at` for earlier feature levels.
+        C::MoveAgent { agent, .. } => {
+            steering("agent move", &[Supervisor, Operator]).with_subject(agent)
+        }
+        C::EndMove { agent, .. } => {
+            steering("agent end-move", &[Supervisor, Operator]).with_subject(agent)
+        }
         C::PutQueue { config, .. } => first("queue put", Supervisor).with_subject(&config.id),
         C::DeleteQueue { queue, .. } => first("queue delete", Supervisor).with_subject(queue),
         C::PutCalendar { config, .. } => first("calendar put", Supervisor).with_subject(&config.id),

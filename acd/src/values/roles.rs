@@ -12,7 +12,7 @@ pub enum Role {
     Viewer = 0,
     /// Manages agents and queues.
     Supervisor = 1,
-    /// Manages sites, failover and drills.
+    /// Manages sites, failover and drills, closes queues and moves agents.
     Operator = 2,
     /// Manages membership, identities and settings.
     Admin = 3,

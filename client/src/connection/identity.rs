@@ -1,5 +1,8 @@
 //! Client identities. An identity file holds a certificate, the CA certificate, a private key and
 //! node addresses.
+//!
+//! A node's `owner.identity` holds only addresses and the principal of the directory's owner, who
+//! uses the certificate in the adjacent `node.identity`.
 
 use std::fs::File;
 use std::io;
@@ -82,12 +85,36 @@ fn malformed(what: &'static str) -> IdentityError {
 }
 
 impl Identity {
-    /// Loads an identity file, as written by `quorumcall-node bootstrap` and `issue`.
+    /// Loads an identity file, as written by `quorumcall-node bootstrap` and `issue`, or a node's
+    /// `owner.identity`.
     pub fn load(path: &Path) -> Result<Self, IdentityError> {
-        let mut identity = Self::parse(&read_private(path)?)?;
+        let text = read_private(path)?;
+        if let Some(owner) = header_values(&text, "owner: ").next() {
+            return Self::load_owner(path, &text, owner);
+        }
+        let mut identity = Self::parse(&text)?;
         identity.cached_nodes = Arc::new(known_nodes::read(path, &identity.cluster).into());
         identity.path = Some(path.to_owned());
         Ok(identity)
+    }
+
+    /// Loads the identity of a node's local owner. It has no node cache, because the node keeps the
+    /// addresses in `text` current.
+    fn load_owner(path: &Path, text: &str, owner: &str) -> Result<Self, IdentityError> {
+        let misplaced = || malformed("an owner's identity works only in its node's directory");
+        let path = path.canonicalize().map_err(|error| IdentityError::File { error })?;
+        let node_file = path.with_file_name("node.identity");
+        if !node_file.exists() {
+            return Err(misplaced());
+        }
+        let node = Self::parse(&read_private(&node_file)?)?;
+        let principal = PrincipalId::new(owner).map_err(|_| misplaced())?;
+        let credential = node.credential.as_ref().map(|it| it.get().for_owner(&principal));
+        let credential = credential.map(SharedCredential::new);
+        let local = header_values(text, "local: ").next();
+        let others = header_values(text, "endpoint: ").filter(|other| Some(*other) != local);
+        let endpoints = local.into_iter().chain(others).map(str::to_owned).collect();
+        Ok(Self { principal, endpoints, credential, ..node })
     }
 
     pub(crate) fn parse(text: &str) -> Result<Self, IdentityError> {
@@ -106,7 +133,6 @@ impl Identity {
         let ((cluster, principal, serial), credential) = parse_subject(certificate.contents())
             .zip(credential)
             .ok_or_else(|| malformed("the certificate is unreadable or has no subject name"))?;
-        let endpoints = text.lines().filter_map(|line| line.strip_prefix("endpoint: "));
         let encode = |part: &Pem| {
             pem::encode_config(part, EncodeConfig::new().set_line_ending(LineEnding::LF))
         };
@@ -114,7 +140,7 @@ impl Identity {
             cluster,
             principal,
             serial,
-            endpoints: endpoints.map(|endpoint| endpoint.trim().to_owned()).collect(),
+            endpoints: header_values(text, "endpoint: ").map(str::to_owned).collect(),
             credential: Some(SharedCredential::new(credential)),
             ca_der: ca.contents().to_vec(),
             key: encode(key),
@@ -187,6 +213,11 @@ impl Identity {
     pub(crate) fn shared_node_name(&self) -> String {
         format!("nodes.{}{DOMAIN}", self.cluster)
     }
+}
+
+/// Returns the values of the lines of an identity file that begin with `prefix`.
+fn header_values<'a>(text: &'a str, prefix: &'a str) -> impl Iterator<Item = &'a str> {
+    text.lines().filter_map(move |line| line.strip_prefix(prefix)).map(str::trim)
 }
 
 /// Reads a file, failing if other users can access it.

@@ -89,6 +89,16 @@ pub fn ticket_for_key(socket: &Path, uid: u32, key: &str) -> Result<String, Stri
     send_line(socket, &format!("key {uid} {key}")).map(|(ticket, _)| ticket)
 }
 
+/// Lets `key` pass `sshd` for two minutes, without any access to the cluster, so that a machine's
+/// set-up can be tested. Returns the node's principal and cluster id, separated by a space.
+///
+/// # Errors
+///
+/// Returns the reason why the node did not accept the key.
+pub fn allow_test_key(socket: &Path, key: &str) -> Result<String, String> {
+    send_line(socket, &format!("test {key}")).map(|(node, _)| node)
+}
+
 /// Requests a login ticket for the principal `name` in an OpenSSH certificate that expires at
 /// `valid_until`, in seconds since the Unix epoch.
 ///

@@ -6,6 +6,7 @@
 use std::sync::{Arc, PoisonError, RwLock};
 use std::task::{Context, Poll};
 
+use acd::ids::PrincipalId;
 use futures::future::BoxFuture;
 use hyper_util::client::legacy::connect::HttpConnector;
 use hyper_util::rt::TokioIo;
@@ -67,6 +68,17 @@ impl Credential {
             certificate: certificate.to_vec(),
             key: key.to_vec(),
         })
+    }
+
+    /// Returns a copy of a node's credential that authenticates the node's local `owner`.
+    pub fn for_owner(&self, owner: &PrincipalId) -> Self {
+        let protocol = [proto::OWNER_PROTOCOL_PREFIX, owner.as_str().as_bytes()].concat();
+        let config = self.config.clone().map(|mut config| {
+            Arc::make_mut(&mut config).alpn_protocols.push(protocol);
+            config
+        });
+        let (certificate, key) = (self.certificate.clone(), self.key.clone());
+        Self { certificate, key, expires_ms: self.expires_ms, config }
     }
 
     fn check_expiry(&self, principal: &str) -> Result<(), CertificateExpired> {

@@ -9,7 +9,7 @@ use std::time::Duration;
 
 use acd::Centre;
 use acd::ids::PrincipalId;
-use acd::roles::Role;
+use acd::roles::{Role, owned_node};
 use acd::time::LogTime;
 use futures::future::BoxFuture;
 use i18n::error_text;
@@ -95,7 +95,9 @@ impl<RT: AsyncRuntime> Access<RT> {
         if let Some(why) = self.drill_isolation_reason(centre, &caller.principal) {
             return Err(why);
         }
-        let Some(acd::ids::NodeId(node)) = node_of(&caller.principal) else {
+        // A node's local owner has the node's certificate, and is admitted as long as the node is.
+        let member = node_of(&caller.principal).or_else(|| owned_node(&caller.principal));
+        let Some(acd::ids::NodeId(node)) = member else {
             let now = self.sessions.now(centre);
             return match check_admission(centre, caller, now) {
                 Ok(until) => Ok(until.map(|until| Duration::from_millis(until.since(now).0))),

@@ -48,6 +48,8 @@ pub const P256_FILE: &str = "node-p256.identity";
 pub const CA_FILE: &str = "authority.pem";
 /// File name of the first operator's identity.
 pub const OPERATOR_FILE: &str = "operator.identity";
+/// File name of the identity of the directory's owner, which the node maintains.
+pub const OWNER_FILE: &str = "owner.identity";
 /// File name of the bootstrap configuration, present until the bootstrap is complete.
 pub const BOOTSTRAP_FILE: &str = "founding.toml";
 /// The name to which `founding.toml` is renamed after the bootstrap.

@@ -9,6 +9,7 @@
 
 mod backups;
 mod error;
+mod identity_files;
 mod islands;
 mod log_erasure;
 mod number_metadata;
@@ -19,7 +20,6 @@ mod secret_store;
 mod upkeep;
 
 use std::net::SocketAddr;
-use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -45,7 +45,7 @@ use crate::metrics::{DaemonInfo, Endpoint, MetricSources, ResilienceGauge};
 use crate::node::Node;
 use crate::runtime::TokioRuntime;
 use crate::setup::NodeSetup;
-use crate::ssh_login::{LocalAcceptor, SOCKET, Socket};
+use crate::ssh_login::LoginSocket;
 
 const CHECKPOINT_INTERVAL: Duration = Duration::from_secs(30);
 
@@ -142,7 +142,8 @@ impl Daemon {
         let (data, timing) = (config.data.clone(), config.timing);
         let backups_dir = config.backups_path();
         let islands = Arc::new(FileIslandDirs::of(&data));
-        let to_close = bootstrap.as_ref().map(|bootstrap| (dir, bootstrap.members.len()));
+        let to_close = bootstrap.as_ref().map(|bootstrap| (dir.clone(), bootstrap.members.len()));
+        let listen = listener.address().ok();
         let node = Node::start(Deps {
             config,
             disk_identity,
@@ -157,7 +158,7 @@ impl Daemon {
             wall_clock: clock,
             connector,
             listener: Box::new(listener),
-            local_acceptor: bind_login_socket(),
+            local_acceptor: Some(Box::new(LoginSocket::new(&dir))),
             islands: Some(islands),
             checkpoint_interval: CHECKPOINT_INTERVAL,
             max_feature_level,
@@ -169,6 +170,7 @@ impl Daemon {
             backups::Scheduler::new(node.clone(), secret_store, data.clone(), backups_dir);
         let mut background_tasks = vec![
             TokioRuntime::spawn(backups::run(scheduler)),
+            TokioRuntime::spawn(identity_files::maintain(node.clone(), dir, listen)),
             TokioRuntime::spawn(upkeep::log_leader_changes(node.clone(), leader_changes.clone())),
             TokioRuntime::spawn(upkeep::save_durable_position(node.clone(), log.clone())),
             TokioRuntime::spawn(log_erasure::purge_after_erasures(node.clone(), log.clone())),
@@ -216,19 +218,5 @@ impl Daemon {
         let view = self.node.state().view();
         let applied = view.applied().map_or(0, |id| id.index);
         FinalState { applied, state_hash: view.centre().state_hash(), leader }
-    }
-}
-
-/// Binds the socket for SSH logins, if the system provides a runtime directory for this service.
-/// Without it the node still runs, but SSH login is unavailable.
-fn bind_login_socket() -> Option<Box<dyn LocalAcceptor>> {
-    let dirs = std::env::var("RUNTIME_DIRECTORY").ok()?;
-    let path = Path::new(dirs.split(':').next()?).join(SOCKET);
-    match Socket::bind(&path) {
-        Ok(socket) => Some(Box::new(socket)),
-        Err(error) => {
-            tracing::error!(path = %path.display(), %error, "SSH login is unavailable");
-            None
-        }
     }
 }

@@ -169,8 +169,7 @@ impl Identity {
 
     /// Returns the contents of an identity file, including the private key.
     pub(crate) fn to_text(&self, endpoints: &[String]) -> String {
-        let mut text: String =
-            endpoints.iter().map(|endpoint| format!("endpoint: {endpoint}\n")).collect();
+        let mut text = endpoint_lines(endpoints);
         text += &to_pem(&[
             (CERTIFICATE, self.certificate.as_ref()),
             (CERTIFICATE, self.ca_certificate.as_ref()),
@@ -215,6 +214,18 @@ impl Identity {
         }
         Ok(Self::from_parts(cluster, principal, certificate, ca_certificate, key, kind))
     }
+}
+
+/// Returns the lines of an identity file that list the nodes' addresses.
+pub(crate) fn endpoint_lines(endpoints: &[String]) -> String {
+    endpoints.iter().map(|endpoint| format!("endpoint: {endpoint}\n")).collect()
+}
+
+/// Returns the nodes' addresses in an identity file, or none if the file is unreadable.
+pub(crate) fn read_endpoints(path: &Path) -> Vec<String> {
+    let bytes = read_private(path).unwrap_or_default();
+    let text = String::from_utf8_lossy(&bytes);
+    text.lines().filter_map(|line| line.strip_prefix("endpoint: ")).map(str::to_owned).collect()
 }
 
 /// Encodes `(label, bytes)` pairs as PEM.

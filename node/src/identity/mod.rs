@@ -45,11 +45,14 @@ pub use ca::{CertificateAuthority, ca_cluster_id, to_serial_number};
 pub use ca_key_presence::CaKeyPresence;
 pub use credentials::{ActiveIdentities, Credentials};
 pub use error::IdentityError;
-pub use expiry::{CredentialKind, Expiry, HttpsReports, expiring_credentials, utc_date};
+pub use expiry::{
+    CredentialKind, Expiry, HttpsReports, HttpsValidity, expiring_credentials, utc_date,
+};
 #[cfg(test)]
 pub(crate) use external_tls::config_with_roots;
 pub(crate) use external_tls::external_tls_config;
 pub use files::{Identity, read_private, write_private};
+pub(crate) use files::{endpoint_lines, read_endpoints};
 pub use handshake::HandshakeError;
 pub use key_kind::KeyKind;
 pub use names::{CertificateInfo, ClusterId, join_name, node_name, principal_of};

@@ -1,6 +1,7 @@
 //! A node's vitals: disk space, certificate expiry, missing records and disk rollback status.
 
 use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 
 use acd::Centre;
 use acd::time::LogTime;
@@ -35,6 +36,8 @@ pub struct Vitals {
     pub has_filling_file_budget: bool,
     /// Whether the node's records keep a contact's file that no node has.
     pub has_lost_files: bool,
+    /// Whether the node cannot bind its socket for SSH logins.
+    pub has_failed_ssh_socket: bool,
     /// The number of recording parts, if the node is a holder and has counted them.
     pub recording_parts: Option<u64>,
     /// Whether the node has yet to copy recording parts from another holder.
@@ -64,6 +67,7 @@ impl Vitals {
             has_filling_recordings_volume: answer.has_filling_recordings_volume,
             has_filling_file_budget: answer.has_filling_file_budget,
             has_lost_files: answer.has_lost_files,
+            has_failed_ssh_socket: answer.has_failed_ssh_socket,
             recording_parts: answer.recording_parts,
             lacks_recordings: answer.lacks_recordings,
             holder: answer.holder_report.unwrap_or_default(),
@@ -86,6 +90,7 @@ pub struct OwnVitals {
     pub assets: Arc<AssetStore>,
     pub(crate) files: Arc<FileStatus>,
     pub holder: Arc<HolderSlot>,
+    pub(crate) has_failed_ssh_socket: Arc<AtomicBool>,
     rollback: RollbackTracker,
 }
 
@@ -109,6 +114,7 @@ impl OwnVitals {
             records,
             assets,
             files: Arc::default(),
+            has_failed_ssh_socket: Arc::default(),
             holder,
             rollback,
         }
@@ -135,6 +141,7 @@ impl OwnVitals {
             has_filling_recordings_volume: holder.as_ref().is_some_and(|it| it.is_filling()),
             has_filling_file_budget: self.files.is_filling(),
             has_lost_files: self.files.has_lost(),
+            has_failed_ssh_socket: self.has_failed_ssh_socket.load(Ordering::Relaxed),
             recording_parts: holder.as_ref().and_then(|holder| holder.counted_parts()),
             lacks_recordings: holder.is_some_and(|holder| holder.lacks_parts()),
             holder: report,

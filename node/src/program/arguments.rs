@@ -300,7 +300,8 @@ pub struct IssueArguments {
     /// generate it themselves unless the CA key is stored elsewhere
     #[arg(long, requires = "node")]
     pub p256: bool,
-    /// Node address to embed in the identity; repeatable
+    /// Node address to embed in the identity; repeatable. Default: with a voter's `authority.pem`,
+    /// all sites
     #[arg(long = "endpoint", value_name = "HOST:PORT")]
     pub endpoints: Vec<String>,
     /// Output file; must not exist

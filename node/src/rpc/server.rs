@@ -8,6 +8,8 @@ use std::pin::pin;
 use std::sync::Arc;
 use std::time::Duration;
 
+use acd::ids::PrincipalId;
+use acd::roles::owned_node;
 use hyper::body::Incoming;
 use hyper::header::{AUTHORIZATION, HeaderMap};
 use hyper::http::Request;
@@ -62,6 +64,14 @@ const KEEP_ALIVE: Duration = Duration::from_secs(10);
 const SECRET_PREFIXES: [&[u8]; 2] = [b"qc_", b"qs_"];
 /// Delay after `accept` fails, for example for lack of file descriptors.
 const ACCEPT_BACK_OFF: Duration = Duration::from_millis(100);
+
+/// What a client says about itself in SNI and ALPN.
+struct ClientClaim {
+    /// Whether the client presents no certificate.
+    is_nameless: bool,
+    /// The local owner as which the client wants to act. Valid only with that node's certificate.
+    owner: Option<PrincipalId>,
+}
 
 pub struct Server<RT: AsyncRuntime> {
     pub credentials: Credentials,
@@ -138,7 +148,7 @@ impl<RT: AsyncRuntime> Server<RT> {
     }
 
     async fn serve_until_closed(&self, stream: BoxByteStream, from: &str) {
-        let (stream, is_nameless) =
+        let (stream, ClientClaim { is_nameless, owner }) =
             match RT::timeout(HANDSHAKE_TIMEOUT, self.tls_handshake(stream)).await {
                 Ok(Ok(stream)) => stream,
                 Ok(Err(error)) => {
@@ -173,6 +183,9 @@ impl<RT: AsyncRuntime> Server<RT> {
         let certificates = stream.get_ref().1.peer_certificates();
         let caller = match identity::peer_principal(certificates, self.cluster) {
             Ok((principal, signed)) => {
+                let node = identity::node_of(&principal);
+                let owner = owner.filter(|owner| node.is_some() && owned_node(owner) == node);
+                let principal = owner.unwrap_or(principal);
                 let from = format!("from {}", host_of(from)).into();
                 Caller { from, ..Caller::new(principal, CallerCredential::Certificate(signed)) }
             }
@@ -239,19 +252,22 @@ impl<RT: AsyncRuntime> Server<RT> {
         }
     }
 
-    /// Performs the TLS handshake. Also returns whether the caller is unauthenticated, as indicated
-    /// by SNI or ALPN.
+    /// Performs the TLS handshake.
     async fn tls_handshake(
         &self,
         stream: BoxByteStream,
-    ) -> io::Result<(TlsStream<BoxByteStream>, bool)> {
+    ) -> io::Result<(TlsStream<BoxByteStream>, ClientClaim)> {
         let start = LazyConfigAcceptor::new(Acceptor::default(), stream).await?;
         let hello = start.client_hello();
         let is_visit = hello.alpn().is_some_and(|named| named.eq([proto::VISIT_PROTOCOL]));
         let is_nameless = is_visit || hello.server_name().is_some_and(identity::is_join_name);
+        let owner = hello.alpn().into_iter().flatten().find_map(|protocol| {
+            let name = protocol.strip_prefix(proto::OWNER_PROTOCOL_PREFIX)?;
+            PrincipalId::new(str::from_utf8(name).ok()?).ok()
+        });
         let held = self.credentials.current();
         let config = if is_nameless { &held.joining } else { &held.server };
-        Ok((start.into_stream(config.clone()).await?, is_nameless))
+        Ok((start.into_stream(config.clone()).await?, ClientClaim { is_nameless, owner }))
     }
 
     /// Serves a short-lived connection, on which an unauthenticated caller obtains an identity or a

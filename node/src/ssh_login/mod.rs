@@ -10,6 +10,8 @@
 //!                ───────────▶ session SECRET      ─▶ ok, then gRPC as the user; repeatable
 //!                                                    over …      log in again
 //!                ───────────▶ leave SECRET        ─▶ left
+//! `ssh set-up` ─────────────▶ test KIND KEY       ─▶ node …      the key gets one ticket's lifetime,
+//!                                                                and sessions without any access
 //! ```
 //!
 //! Each request and response is one line. A session has exactly the user's roles, and revoking the
@@ -24,12 +26,14 @@ mod tickets;
 
 use std::io;
 use std::pin::pin;
+use std::sync::atomic::Ordering;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use acd::command::{NewSession, OperationsCommand, Submission};
 use acd::ids::PrincipalId;
 use acd::limits::SESSION_MAX;
+use acd::roles::owned_node;
 use acd::ssh_key::PublicKey;
 use acd::text::Label;
 use acd::time::{LogTime, Millis};
@@ -40,7 +44,9 @@ use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 use tonic::Status;
 
-pub use self::socket::{LocalAcceptor, SOCKET, Socket};
+pub use self::socket::{
+    LocalAcceptor, LoginSocket, SERVICE_SOCKET, SET_UP_FILE, SshSetUp, USER_SOCKET,
+};
 use self::tickets::{LocalLogins, SshUser};
 use crate::api::check_admission;
 use crate::environment::{BoxByteStream, WallClock};
@@ -111,8 +117,11 @@ impl<RT: AsyncRuntime> SshLogin<RT> {
                     Select2::Second(next) => next,
                 }
             };
+            let has_failed = &login.node.own_vitals().has_failed_ssh_socket;
+            let had_failed = has_failed.swap(next.is_err(), Ordering::Relaxed);
             match next {
-                Ok((stream, uid)) => {
+                Ok(None) => {}
+                Ok(Some((stream, uid))) => {
                     // Any local account may connect. Connections over the limit are closed and may
                     // retry.
                     let Ok(waits) = login.slots.clone().try_acquire_owned() else { continue };
@@ -124,7 +133,9 @@ impl<RT: AsyncRuntime> SshLogin<RT> {
                     }));
                 }
                 Err(error) => {
-                    tracing::warn!(%error, "failed to accept SSH login connection");
+                    if !had_failed {
+                        tracing::error!(%error, "SSH login is unavailable");
+                    }
                     RT::sleep(ACCEPT_BACK_OFF).await;
                 }
             }
@@ -162,6 +173,7 @@ impl<RT: AsyncRuntime> SshLogin<RT> {
                 }
             }
             ["leave", secret] => self.end_session(secret).await,
+            ["test", kind, key] => self.allow_test_key(uid, &format!("{kind} {key}")),
             ["session", secret] => {
                 let found = self.session(uid, secret).await;
                 let Some((caller, left)) = respond_to_session(&mut stream, found).await? else {
@@ -194,6 +206,10 @@ impl<RT: AsyncRuntime> SshLogin<RT> {
         if key.is_api_key() || key.is_session() {
             return Err("API clients cannot log in over SSH".to_owned());
         }
+        if self.logins().is_test_key(&key, RT::Instant::now()) {
+            let caller = Caller::new(self.node.principal().clone(), CallerCredential::Key(key));
+            return Ok(self.issue_ticket(uid, caller, SESSION_DURATION_MAX));
+        }
         let mut found = self.sessions.find_local(&key);
         if found.is_none() {
             // The key may have just been added. A key that was just revoked is rejected when the
@@ -203,6 +219,15 @@ impl<RT: AsyncRuntime> SshLogin<RT> {
         }
         let (caller, left) = found.ok_or("this SSH key is not registered")?;
         Ok(self.issue_ticket(uid, caller, left))
+    }
+
+    /// Lets `key` pass `sshd` for a self-test. Responds with this node's principal and cluster.
+    fn allow_test_key(&self, peer_uid: u32, key: &str) -> Result<String, String> {
+        check_trusted(peer_uid)?;
+        let key = PublicKey::new(key).map_err(|why| why.to_string())?;
+        self.logins().allow_test_key(key, RT::Instant::now());
+        let cluster = self.credentials.current().identity.cluster();
+        Ok(format!("node {} {cluster}", self.node.principal()))
     }
 
     /// Issues a login ticket for a certificate that OpenSSH has verified. `valid_from` and
@@ -224,7 +249,7 @@ impl<RT: AsyncRuntime> SshLogin<RT> {
             let view = self.node.state().view();
             (view.centre().roles_of(&principal), self.sessions.now(view.centre()))
         };
-        if roles.is_empty() || node_of(&principal).is_some() {
+        if roles.is_empty() || node_of(&principal).or(owned_node(&principal)).is_some() {
             return Err(format!("{name} is not a known user"));
         }
         let left = Duration::from_secs(valid_until).saturating_sub(Duration::from_millis(now.0));
@@ -255,14 +280,17 @@ impl<RT: AsyncRuntime> SshLogin<RT> {
             .and_then(|ticket| self.logins().redeem_ticket(ticket, uid, connection, now));
         let visitor =
             found.ok_or("the login ticket has expired or belongs to another connection")?;
-        let principal = visitor.caller.principal.clone();
+        let (principal, secret) = (visitor.caller.principal.clone(), new_ssh_login_secret::<RT>());
+        if principal == *self.node.principal() {
+            // A self-test. The secret is not stored, so it grants nothing.
+            return Ok(self.session_line(&secret, &principal));
+        }
         {
             let view = self.node.state().view();
             check_admission(view.centre(), &visitor.caller, self.sessions.now(view.centre()))
                 .map_err(|why| why.message)?;
         }
         let origin = Label::new(from).map_err(|why| why.to_string())?;
-        let secret = new_ssh_login_secret::<RT>();
         let key = hash_secret(secret.as_bytes());
         let left = Millis(visitor.expires_at.saturating_duration_since(now).as_millis() as u64);
         let expires = self.sessions.now(self.node.state().view().centre()).plus(left);
@@ -294,9 +322,13 @@ impl<RT: AsyncRuntime> SshLogin<RT> {
                 }));
             }
         }
+        Ok(self.session_line(&secret, &principal))
+    }
+
+    fn session_line(&self, secret: &str, principal: &PrincipalId) -> String {
         let held = self.credentials.current();
         let (cluster, ca) = (held.identity.cluster(), held.identity.authority());
-        Ok(format!("session {secret} {principal} {cluster} {}", BASE64.encode(ca)))
+        format!("session {secret} {principal} {cluster} {}", BASE64.encode(ca))
     }
 
     /// Sends the session to the OpenSSH forced command, and ends the session when that process
@@ -386,12 +418,15 @@ impl<RT: AsyncRuntime> SshLogin<RT> {
     }
 }
 
-/// Parses the user's UID, which only `sshd` may supply. `sshd` calls as root or as this node's own
-/// account.
+/// Rejects a caller other than root and this node's own account, as which `sshd` calls.
+fn check_trusted(peer_uid: u32) -> Result<(), String> {
+    let is_trusted = peer_uid == 0 || peer_uid == rustix::process::getuid().as_raw();
+    if is_trusted { Ok(()) } else { Err("only sshd may make this request".to_owned()) }
+}
+
+/// Parses the user's UID, which only `sshd` may supply.
 fn parse_trusted_uid(peer_uid: u32, uid: &str) -> Result<u32, String> {
-    if peer_uid != 0 && peer_uid != rustix::process::getuid().as_raw() {
-        return Err("only sshd may make this request".to_owned());
-    }
+    check_trusted(peer_uid)?;
     uid.parse().map_err(|_| "invalid account ID".to_owned())
 }
 

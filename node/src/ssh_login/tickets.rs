@@ -36,11 +36,13 @@ struct Ticket<I> {
 pub(super) struct LocalLogins<I> {
     tickets: BTreeMap<u128, Ticket<I>>,
     sessions: BTreeMap<PublicKey, SshUser<I>>,
+    /// The key of the latest self-test, and its expiry.
+    test_key: Option<(PublicKey, I)>,
 }
 
 impl<I> Default for LocalLogins<I> {
     fn default() -> Self {
-        Self { tickets: BTreeMap::new(), sessions: BTreeMap::new() }
+        Self { tickets: BTreeMap::new(), sessions: BTreeMap::new(), test_key: None }
     }
 }
 
@@ -73,6 +75,15 @@ impl<I: Copy + Ord + Add<Duration, Output = I>> LocalLogins<I> {
         *expires_at = user.expires_at;
         *first = Some(connection.to_owned());
         Some(user.clone())
+    }
+
+    /// Accepts `key` for a self-test, for the lifetime of a ticket.
+    pub fn allow_test_key(&mut self, key: PublicKey, now: I) {
+        self.test_key = Some((key, now + TICKET_LIFETIME));
+    }
+
+    pub fn is_test_key(&self, key: &PublicKey, now: I) -> bool {
+        self.test_key.as_ref().is_some_and(|(test, expires_at)| test == key && now < *expires_at)
     }
 
     /// Opens a session that is local to this node.
@@ -146,6 +157,14 @@ mod tests {
         assert_eq!(visitors.redeem_ticket(7, 1_000, "a", now + SHIFT), None);
         visitors.issue_ticket(8, ssh_user(1_000, now + SHIFT), now);
         assert_eq!(visitors.redeem_ticket(8, 1_000, "a", now + TICKET_LIFETIME), None);
+    }
+
+    #[test]
+    fn test_key_expires() {
+        let (mut logins, now) = (LocalLogins::default(), Instant::now());
+        logins.allow_test_key(key(1), now);
+        assert!(logins.is_test_key(&key(1), now) && !logins.is_test_key(&key(2), now));
+        assert!(!logins.is_test_key(&key(1), now + TICKET_LIFETIME));
     }
 
     #[test]

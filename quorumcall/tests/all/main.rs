@@ -29,6 +29,7 @@ mod files;
 mod http_routes;
 mod incidents;
 mod island;
+mod local_access;
 mod messaging;
 mod no_quorum;
 mod node_errors;

@@ -73,7 +73,7 @@ admin-role-gateway = Gateway
 admin-role-wallboard = Wallboard
 admin-role-admin-hint = Manages roles, accounts, keys and settings
 admin-role-supervisor-hint = Manages agents, queues, hours and codes
-admin-role-operator-hint = Manages sites, failover and drills
+admin-role-operator-hint = Manages sites, failover and drills, and moves agents
 admin-role-listener-hint = Plays call recordings
 admin-role-viewer-hint = Reads dashboards, reports, contacts and, without a scope, the audit log
 admin-role-ingress-hint = Enqueues contacts
@@ -222,6 +222,19 @@ admin-revoke-named = Revoke { $name }
 admin-revoke-key = Revoke key
 admin-revoke-effect = The key stops working at once. This cannot be undone.
 admin-key-revoked = Key revoked
+admin-ssh-keys = SSH keys
+admin-ssh-keys-hint = For the console: “ssh noc@SITE”. Run “sudo quorumcall ssh set-up” once at each site.
+admin-no-ssh-keys = No SSH keys
+admin-add-ssh-key = Add SSH key
+admin-ssh-public-key = Public key
+admin-ssh-public-key-hint = The contents of a .pub file, such as ~/.ssh/id_ed25519.pub. Its comment names the key.
+admin-ssh-fingerprint = Fingerprint
+admin-ssh-choose-account = Choose the account that the key logs in to.
+admin-ssh-key-private = This is a private key, which must stay secret. It was not sent. Paste the contents of its .pub file.
+admin-ssh-key-effect = The key’s owner can log in as { $principal }, with these roles: { $roles }.
+admin-ssh-key-taken = The key is already registered to { $principal }. This replaces that registration.
+admin-ssh-key-added = SSH key added
+admin-ssh-revoke-effect = The key stops working, and its sessions end at once.
 
 ## Webhooks
 

@@ -73,7 +73,7 @@ admin-role-gateway = Шлюз
 admin-role-wallboard = Табло
 admin-role-admin-hint = Управляет ролями, учётными записями, ключами и настройками
 admin-role-supervisor-hint = Управляет операторами, очередями, графиками и кодами
-admin-role-operator-hint = Управляет площадками, аварийным переключением и учениями
+admin-role-operator-hint = Управляет площадками, аварийным переключением и учениями, переводит операторов
 admin-role-listener-hint = Прослушивает записи разговоров
 admin-role-viewer-hint = Просматривает панели, отчёты, обращения, а без ограничения доступа — и журнал аудита
 admin-role-ingress-hint = Ставит обращения в очередь
@@ -225,6 +225,19 @@ admin-revoke-named = Отозвать { $name }
 admin-revoke-key = Отозвать ключ
 admin-revoke-effect = Ключ сразу перестанет действовать. Отменить это нельзя.
 admin-key-revoked = Ключ отозван
+admin-ssh-keys = Ключи SSH
+admin-ssh-keys-hint = Для консоли: «ssh noc@SITE». Один раз выполните «sudo quorumcall ssh set-up» на каждой площадке.
+admin-no-ssh-keys = Ключей SSH нет
+admin-add-ssh-key = Добавить ключ SSH
+admin-ssh-public-key = Открытый ключ
+admin-ssh-public-key-hint = Содержимое файла .pub, например ~/.ssh/id_ed25519.pub. Его комментарий станет названием ключа.
+admin-ssh-fingerprint = Отпечаток
+admin-ssh-choose-account = Выберите учётную запись, в которую будет входить ключ.
+admin-ssh-key-private = Это закрытый ключ, который должен оставаться в тайне. Он не отправлен. Вставьте содержимое его файла .pub.
+admin-ssh-key-effect = Владелец ключа сможет входить как { $principal } с такими ролями: { $roles }.
+admin-ssh-key-taken = Ключ уже зарегистрирован для { $principal }. Эта регистрация будет заменена.
+admin-ssh-key-added = Ключ SSH добавлен
+admin-ssh-revoke-effect = Ключ перестанет действовать, а его сеансы сразу завершатся.
 
 ## Webhooks
 

@@ -73,7 +73,7 @@ admin-role-gateway = Шлюз
 admin-role-wallboard = Табло
 admin-role-admin-hint = Керує ролями, обліковими записами, ключами й налаштуваннями
 admin-role-supervisor-hint = Керує операторами, чергами, графіками й кодами
-admin-role-operator-hint = Керує майданчиками, аварійним перемиканням і навчаннями
+admin-role-operator-hint = Керує майданчиками, аварійним перемиканням і навчаннями, переводить операторів
 admin-role-listener-hint = Прослуховує записи розмов
 admin-role-viewer-hint = Переглядає панелі, звіти, звернення, а без обмеження доступу — і журнал аудиту
 admin-role-ingress-hint = Ставить звернення в чергу
@@ -225,6 +225,19 @@ admin-revoke-named = Відкликати { $name }
 admin-revoke-key = Відкликати ключ
 admin-revoke-effect = Ключ одразу перестане діяти. Скасувати це неможливо.
 admin-key-revoked = Ключ відкликано
+admin-ssh-keys = Ключі SSH
+admin-ssh-keys-hint = Для консолі: «ssh noc@SITE». Один раз виконайте «sudo quorumcall ssh set-up» на кожному майданчику.
+admin-no-ssh-keys = Ключів SSH немає
+admin-add-ssh-key = Додати ключ SSH
+admin-ssh-public-key = Відкритий ключ
+admin-ssh-public-key-hint = Вміст файлу .pub, наприклад ~/.ssh/id_ed25519.pub. Його коментар стане назвою ключа.
+admin-ssh-fingerprint = Відбиток
+admin-ssh-choose-account = Виберіть обліковий запис, до якого входитиме ключ.
+admin-ssh-key-private = Це приватний ключ, який має лишатися таємним. Його не надіслано. Вставте вміст його файлу .pub.
+admin-ssh-key-effect = Власник ключа зможе входити як { $principal } з такими ролями: { $roles }.
+admin-ssh-key-taken = Ключ уже зареєстровано для { $principal }. Ту реєстрацію буде замінено.
+admin-ssh-key-added = Ключ SSH додано
+admin-ssh-revoke-effect = Ключ перестане діяти, а його сеанси одразу завершаться.
 
 ## Webhooks
 

@@ -1,7 +1,7 @@
 import './environment.js'
 import assert from 'node:assert/strict'
 import {test} from 'node:test'
-import {keyOwners, serviceAccounts} from '../../app/screens/admin/keys/model.js'
+import {holderOf, isPrivateKey, keyOwners, serviceAccounts, sshKeyOwners} from '../../app/screens/admin/keys/model.js'
 import {joinPeople, statusOf} from '../../app/screens/admin/people/model.js'
 
 const principals = [
@@ -31,4 +31,19 @@ test('gateways and users with only group roles cannot own a key', () => {
 test('a user with only group roles is listed among the people', () => {
   const vira = joinPeople(config, accounts).find(({id}) => id === 'vira')
   assert.equal(statusOf(vira.account), 'active')
+})
+
+test('SSH keys belong to accounts with a role in the console', () => {
+  assert.deepEqual(
+    sshKeyOwners({principals}, accounts).map(({principal}) => principal),
+    ['bi', 'root'],
+  )
+})
+
+test('a pasted SSH key is recognised as private, or as already registered', () => {
+  assert.ok(['-----BEGIN RSA PRIVATE KEY-----', 'PuTTY-User-Key-File-3: ssh-rsa'].every(isPrivateKey))
+  assert.ok(!isPrivateKey('ssh-ed25519 AAAAkey private laptop'))
+  const holders = [{principal: 'old'}, {principal: 'vira', ssh_public_keys: [{key: 'ssh-ed25519 AAAAkey'}]}]
+  assert.equal(holderOf('---- BEGIN SSH2 PUBLIC KEY ----\nAAAA\nkey\n', holders)?.principal, 'vira')
+  assert.equal(holderOf('ssh-ed25519 AAAAother', holders), undefined)
 })

@@ -3,6 +3,7 @@
 use alloc::borrow::Cow;
 
 use crate::agent::Agent;
+use crate::command::permissions::roles_at;
 use crate::command::{Command, ConfigCommand, ContactCommand, ScopeHandling, Subject};
 use crate::config::Assignment;
 use crate::contact::Contact;
@@ -52,7 +53,8 @@ impl Centre {
         command: &Command,
     ) -> Result<(), Rejection> {
         let terms = command.metadata();
-        let Some(scope) = self.limit_of(principal, terms.roles) else { return Ok(()) };
+        let needed = roles_at(command, terms.roles, self.feature_level);
+        let Some(scope) = self.limit_of(principal, needed) else { return Ok(()) };
         let is_within = match terms.limit {
             ScopeHandling::Own => true,
             ScopeHandling::Whole => false,

@@ -3,7 +3,7 @@
 
 use alloc::vec::Vec;
 
-use crate::agent::{Agent, Presence};
+use crate::agent::{Agent, Presence, Session};
 use crate::apply::{Outcome, unknown_object};
 use crate::channel::{Channel, Medium};
 use crate::command::{ClusterCommand, Command, ContactCommand, SiteCommand};
@@ -169,26 +169,31 @@ impl Centre {
     /// When island mode starts, moves the sessions of agents whose phones are at `site` to that
     /// site's `node`. Such an agent may be logged in at another site's node, because sessions do
     /// not move back after a local node is restarted.
+    ///
+    /// The island tells its own agents from remote ones by their sites, so every agent is then taken
+    /// to work at the site that carries their session.
     fn rehome_sessions(&mut self, site: Slot<Site>, node: NodeId) {
         let site_id = self.sites.get(site).id();
-        let is_astray = |slot: &Slot<Agent>| {
-            let agent = self.agents.get(*slot);
-            agent.session.is_some_and(|session| session.site != site)
-                && agent.effective_phone().is_some_and(|phone| phone.site == *site_id)
+        let rehomed = |slot: Slot<Agent>| {
+            let agent = self.agents.get(slot);
+            let before = agent.session?;
+            let is_astray = before.host != site
+                && agent.effective_phone().is_some_and(|phone| phone.site == *site_id);
+            let (host, node) = if is_astray { (site, node) } else { (before.host, before.node) };
+            let session = Session { site: host, host, node, ..before };
+            (session != before).then_some((slot, session))
         };
-        let mut agents: Vec<_> = self.agents.slots().filter(is_astray).collect();
-        agents.sort_by_key(|slot| self.agents.get(*slot).seq);
-        for slot in agents {
-            if let Some(session) = &mut self.agents.get_mut(slot).session {
-                (session.site, session.node) = (site, node);
-            }
+        let mut agents: Vec<_> = self.agents.slots().filter_map(rehomed).collect();
+        agents.sort_by_key(|(slot, _)| self.agents.get(*slot).seq);
+        for (slot, session) in agents {
+            self.switch_phone(slot, false, |agent| agent.session = Some(session));
             for contact in self.agents.get(slot).work.clone() {
                 let Some(with) = self.contacts.get_mut(contact).stage.engagement_mut() else {
                     continue;
                 };
-                let previous_site = core::mem::replace(&mut with.site, site);
+                let previous_site = core::mem::replace(&mut with.site, session.site);
                 self.sites.get_mut(previous_site).engaged -= 1;
-                self.sites.get_mut(site).engaged += 1;
+                self.sites.get_mut(session.site).engaged += 1;
             }
             self.reclassify(slot);
         }
@@ -256,11 +261,11 @@ impl Centre {
     fn become_sole_member(&mut self, site_name: Slot<Site>, node: NodeId) {
         let sites: Vec<_> = self.sites.slots().collect();
         for slot in sites {
+            let was_local_only = self.sites.get(slot).is_local_only(self.feature_level);
+            self.set_drain(slot, None);
             let site = self.sites.get_mut(slot);
-            let was_local_only = site.is_local_only(self.feature_level);
             site.state = if slot == site_name { SiteState::Active } else { SiteState::Lost };
-            (site.silent, site.drain, site.calls_over, site.island_until) =
-                (false, None, None, None);
+            (site.silent, site.calls_over, site.island_until) = (false, None, None);
             site.rescue = None;
             site.cut_off.clear();
             if was_local_only || site.is_local_only(self.feature_level) {
@@ -321,7 +326,7 @@ impl Centre {
         }
         let now = self.clocks.now;
         if let Some(own) = &mut self.island {
-            let is_node = principal.as_str().starts_with("node-");
+            let is_node = crate::apply::access::owners::is_node(principal);
             (own.over, own.ended_by) = (Some(now), (!is_node).then(|| principal.clone()));
         }
         Ok(Reply::Done)

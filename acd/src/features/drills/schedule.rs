@@ -4,6 +4,7 @@ use alloc::format;
 use alloc::string::{String, ToString};
 
 use crate::apply::Outcome;
+use crate::apply::access::owners::is_node;
 use crate::config::{DrillSchedule, DrillSettings};
 use crate::drill::{Drill, DrillPlan, Rehearsal, ScheduledRun};
 use crate::ids::{PrincipalId, SiteId};
@@ -14,10 +15,6 @@ use crate::reply::Reply;
 use crate::state::centre::Centre;
 use crate::text::Label;
 use crate::time::LogTime;
-
-fn is_node(principal: &PrincipalId) -> bool {
-    principal.as_str().starts_with("node-")
-}
 
 impl Centre {
     /// Returns the drill schedules and their settings, if any are configured.

@@ -5,6 +5,7 @@ pub mod code_lists;
 mod configuration;
 mod data_access;
 mod identities;
+mod operators;
 mod requests;
 mod roles;
 mod scopes;

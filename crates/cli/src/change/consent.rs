@@ -6,6 +6,8 @@ use acd::text::Label;
 use clap::Args;
 use i18n::{format_rejection, tr};
 
+use super::preview::Preview;
+use crate::failure::client_error::predicted_rejection;
 use crate::failure::{ErrorCode, Failure};
 use crate::options::Options;
 use crate::options::values::parse_reason;
@@ -42,6 +44,20 @@ pub(crate) enum Confirmation {
     YesOrNo(String),
     /// No confirmation: the change is small or easily undone.
     NotNeeded,
+    /// No prompt, because the cluster would reject the change in this way. `--yes` still sends it.
+    Futile(Failure),
+}
+
+impl Confirmation {
+    /// Drops the prompt if the preview rejects every command of the plan.
+    pub(crate) fn unless_rejected(self, preview: Option<&Preview>) -> Self {
+        match preview.and_then(Preview::total_rejection) {
+            Some(rejection) if !matches!(self, Self::NotNeeded) => {
+                Self::Futile(predicted_rejection(rejection))
+            }
+            _ => self,
+        }
+    }
 }
 
 impl Consent {
@@ -87,6 +103,7 @@ impl Consent {
             Confirmation::Phrase { phrase, prompt } => (prompt.clone(), Some(phrase)),
             Confirmation::YesOrNo(prompt) => (prompt.clone(), None),
             Confirmation::NotNeeded => return Ok(self.reason.clone()),
+            Confirmation::Futile(rejection) => return Err(rejection.clone()),
         };
         let is_expected = |answer: &str| expected.is_none_or(|expected| answer.trim() == expected);
         let dialog = ConfirmationDialog {

@@ -82,6 +82,11 @@ impl Preview {
         self.rejections.iter().flatten().next().map(|refused| &*refused.code)
     }
 
+    /// Returns the first rejection if all commands are rejected.
+    pub(crate) fn total_rejection(&self) -> Option<&Refused> {
+        self.rejection_of(0).filter(|_| self.rejections.iter().all(Option::is_some))
+    }
+
     /// Returns the index of the first rejected command, if any.
     pub(crate) fn refused(&self) -> Option<usize> {
         self.rejections.iter().position(Option::is_some)

@@ -9,7 +9,7 @@ use i18n::tr;
 use proto::api::v1 as api;
 
 use super::contexts::{Context, ContextStore};
-use super::local_site::fallback_identity;
+use super::local_site::{SERVICE_NODE_DIRS, fallback_identity};
 use crate::failure::client_error::{expired_identity, unusable_identity};
 use crate::failure::{ErrorCode, Failure};
 use crate::options::Options;
@@ -35,6 +35,8 @@ pub(crate) struct Environment {
     pub context: Option<String>,
     /// The user's configuration directory. `None` if there is no home directory.
     pub dir: Option<PathBuf>,
+    /// The directories in which a service may run a node.
+    pub service_dirs: Vec<PathBuf>,
 }
 
 /// Returns the path of the default identity, in the current directory.
@@ -70,7 +72,7 @@ impl Options {
     ///
     /// The order of precedence is `--identity`, `--context`, `QUORUMCALL_IDENTITY`,
     /// `QUORUMCALL_CONTEXT`, the current context, `operator.identity` in the current directory, and
-    /// the site of `quorumcall serve`.
+    /// the node on this machine.
     ///
     /// # Errors
     ///
@@ -104,7 +106,7 @@ impl Options {
         };
         let contexts = match (&environment.dir, &named) {
             // Without a home directory there are no contexts.
-            (None, None) => return Ok(by_identity(&default_identity_path())),
+            (None, None) => return Ok(by_identity(&fallback_identity(environment))),
             _ => environment.store()?.read()?,
         };
         let Some(name) = named.or_else(|| contexts.in_use.clone()) else {
@@ -127,6 +129,7 @@ impl Environment {
             identity: variable(IDENTITY_VARIABLE).map(PathBuf::from),
             context: variable(CONTEXT_VARIABLE).map(|name| name.to_string_lossy().into_owned()),
             dir: variable("XDG_CONFIG_HOME").and_then(absolute).or_else(home),
+            service_dirs: SERVICE_NODE_DIRS.map(PathBuf::from).into(),
         }
     }
 

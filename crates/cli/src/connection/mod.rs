@@ -3,7 +3,7 @@
 pub(crate) mod access;
 pub(crate) mod contexts;
 pub(crate) mod island;
-mod local_site;
+pub(crate) mod local_site;
 pub(crate) mod quorum;
 
 use std::future::Future;
@@ -11,6 +11,7 @@ use std::pin::{Pin, pin};
 use std::time::Duration;
 
 use acd::ids::PrincipalId;
+use acd::roles::owned_node;
 use centre_file::reconcile::{Cluster, ReadError, RunningConfig};
 use client::{Client, Identity, Question, is_current};
 use i18n::tr;
@@ -26,7 +27,9 @@ use crate::terminal::Terminal;
 
 pub use self::access::{Access, addresses};
 pub use self::island::QUERY_TIMEOUT;
-pub use self::local_site::register_local_site;
+pub use self::local_site::{
+    SERVICE_NODE_DIRS, is_node_dir, local_identity, register_local_site, registered_node_dir,
+};
 
 /// How long the CLI waits for background node discovery after a command has finished.
 const DISCOVERY_TIMEOUT: Duration = Duration::from_millis(300);
@@ -92,7 +95,7 @@ impl ClusterConnection {
     }
 
     /// Returns the node addresses to put in a newly issued identity: the explicit endpoints if
-    /// given, otherwise all nodes.
+    /// given, otherwise the sites' DNS names and all nodes.
     ///
     /// The operator's own identity may list a single node, which would be a single point of failure
     /// for the new identity.
@@ -100,10 +103,20 @@ impl ClusterConnection {
         if self.explicit_endpoints {
             return self.endpoints.clone();
         }
-        if let Some(cluster) = self.block_on(discover_nodes(self.client.clone())) {
-            self.identity.remember(&addresses(&cluster));
+        let cluster = self.block_on(discover_nodes(self.client.clone())).unwrap_or_default();
+        self.identity.remember(&addresses(&cluster));
+        let api::ClusterStatus { mut endpoints, nodes, .. } = cluster;
+        // A local owner's first endpoint works only on its machine.
+        if owned_node(self.principal()).is_some() && !endpoints.is_empty() {
+            return endpoints;
         }
-        self.identity.nodes()
+        // Without names, the operator's endpoints come first: they are known to be reachable.
+        if endpoints.iter().all(|endpoint| nodes.iter().any(|node| node.address == *endpoint)) {
+            endpoints.clear();
+        }
+        let mut own = self.identity.nodes();
+        own.retain(|endpoint| !endpoints.contains(endpoint));
+        [endpoints, own].concat()
     }
 
     /// Runs a query and waits for the response.

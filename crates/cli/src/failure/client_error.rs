@@ -9,6 +9,7 @@ use proto::api::v1::answer::Refused;
 use tonic::Code;
 
 use super::{ErrorCode, Failure};
+use crate::connection::local_site::{OWNER_FILE, is_node_dir};
 use crate::text::sanitise;
 
 /// Returns the failure for an unusable identity.
@@ -17,6 +18,10 @@ pub fn unusable_identity(path: &Path, error: &IdentityError) -> Failure {
     let why = localise_received(&error.to_string()).into_owned();
     let (code, remedy) = match error {
         IdentityError::File { error } => match error.kind() {
+            io::ErrorKind::NotFound if let Some(dir) = owned_node_dir(path) => {
+                let remedy = tr!("identity-owner-missing-remedy", dir = dir.display());
+                return Failure::new(ErrorCode::IdentityMissing, what, why, remedy);
+            }
             io::ErrorKind::NotFound => (ErrorCode::IdentityMissing, tr!("identity-missing-remedy")),
             io::ErrorKind::PermissionDenied => {
                 (ErrorCode::FileForbidden, tr!("identity-forbidden-remedy"))
@@ -26,11 +31,19 @@ pub fn unusable_identity(path: &Path, error: &IdentityError) -> Failure {
         IdentityError::Exposed { .. } => {
             (ErrorCode::IdentityExposed, tr!("identity-permissions-remedy"))
         }
+        IdentityError::Malformed { what } if what.starts_with("an owner's") => {
+            (ErrorCode::IdentityMalformed, tr!("identity-owner-copied-remedy"))
+        }
         IdentityError::Malformed { .. } => {
             (ErrorCode::IdentityMalformed, tr!("identity-damaged-remedy"))
         }
     };
     Failure::new(code, what, why, remedy)
+}
+
+/// Returns the node's directory if `identity` is its owner's.
+fn owned_node_dir(identity: &Path) -> Option<&Path> {
+    identity.parent().filter(|dir| identity.ends_with(OWNER_FILE) && is_node_dir(dir))
 }
 
 /// Returns the failure for an identity whose certificate has expired.
@@ -39,7 +52,10 @@ pub fn expired_identity(path: &Path, error: &CertificateExpired) -> Failure {
         ErrorCode::CertificateDate,
         tr!("identity-unusable", path = path.display()),
         localise_received(&error.to_string()).into_owned(),
-        tr!("identity-expired-remedy"),
+        match owned_node_dir(path) {
+            Some(_) => tr!("identity-owner-expired-remedy"),
+            None => tr!("identity-expired-remedy"),
+        },
     )
 }
 

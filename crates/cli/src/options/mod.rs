@@ -20,7 +20,7 @@ use crate::output::format::Output;
 #[command(next_help_heading = "Common options")]
 pub struct Options {
     /// Identity file with your certificate and key. Default: QUORUMCALL_IDENTITY, the context's
-    /// identity, operator.identity in the current directory, or that of `quorumcall serve`.
+    /// identity, operator.identity in the current directory, or that of the node on this machine.
     // No clap default: commands that bootstrap their own cluster must be able to see that none was
     // given.
     #[arg(long, global = true, value_name = "FILE")]

@@ -167,6 +167,7 @@ impl StatusReport {
             lines,
             lines_shortened,
             test_call_connector: _,
+            endpoints: _,
         } = cluster;
         note_zone(&time_zone);
         let nodes = NodeRow::build_all(nodes, &freshness);

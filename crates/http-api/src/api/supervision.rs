@@ -106,18 +106,20 @@ pub(crate) fn move_command(
 }
 
 pub(super) fn routes() -> Vec<Route> {
+    const MOVER_ROLES: &str = "Requires the supervisor or operator role and a user session, not an \
+        API key. Recorded in the audit log.";
     vec![
         Route::action("/v1/agents/{agent}/move", move_agent)
             .calls("Administration/Configure")
             .with_docs(
                 "moveAgent",
                 "Move an agent to other queues, temporarily or permanently",
-                SUPERVISOR_ROLES,
+                MOVER_ROLES,
             )
             .with_body::<Move>(),
         Route::action("/v1/agents/{agent}/move-back", end_agent_move)
             .calls("Administration/Configure")
-            .with_docs("moveAgentBack", "End an agent's temporary move early", SUPERVISOR_ROLES)
+            .with_docs("moveAgentBack", "End an agent's temporary move early", MOVER_ROLES)
             .with_body::<EarlyEnd>(),
         Route::action("/v1/contacts/{contact}/listen", monitor)
             .calls("Administration/SteerContact")

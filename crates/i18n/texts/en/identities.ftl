@@ -112,7 +112,6 @@ ssh-key-grants-access-days = { $days ->
     [one] anyone with this key can log in as { $principal } for { $days } day
    *[other] anyone with this key can log in as { $principal } for { $days } days
 }
-ssh-key-invalid = expected the contents of a .pub file, such as `ssh-ed25519 AAAA… olena@laptop`
 ssh-key-invalid-remedy = enter the key exactly as it appears in the .pub file
 ssh-key-not-found-remedy = list the fingerprints with `{ $command }`
 ssh-key-revoke-effect = connections authenticated with this key are closed immediately

@@ -115,7 +115,6 @@ ssh-key-grants-access-days = { $days ->
     [one] у кого есть этот ключ, входит как { $principal } в течение { $days } дня
    *[other] у кого есть этот ключ, входит как { $principal } в течение { $days } дней
 }
-ssh-key-invalid = вставьте строку из файла .pub, например `ssh-ed25519 AAAA… olena@laptop`
 ssh-key-invalid-remedy = укажите ключ так, как он записан в файле .pub
 ssh-key-not-found-remedy = отпечатки покажет `{ $command }`
 ssh-key-revoke-effect = соединения, открытые этим ключом, сразу оборвутся

@@ -115,7 +115,6 @@ ssh-key-grants-access-days = { $days ->
     [one] хто має цей ключ, входить як { $principal } протягом { $days } дня
    *[other] хто має цей ключ, входить як { $principal } протягом { $days } днів
 }
-ssh-key-invalid = вставте рядок із файлу .pub, наприклад `ssh-ed25519 AAAA… olena@laptop`
 ssh-key-invalid-remedy = вкажіть ключ так, як він записаний у файлі .pub
 ssh-key-not-found-remedy = відбитки покаже `{ $command }`
 ssh-key-revoke-effect = з’єднання, відкриті цим ключем, одразу обірвуться

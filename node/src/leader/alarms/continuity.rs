@@ -60,9 +60,8 @@ pub(super) fn keep_unproven(
             "clock-off" if member.is_some() && member == visibility.unjudged_clock => true,
             "address-differs" | "certificate-ends" | "clock-off" | "disk-full"
             | "disk-runs-twice" | "disk-went-back" | "node-unreachable" | "profile-too-fast"
-            | "files-filling" | "files-lost" | "recordings-damaged" | "recordings-filling" => {
-                is_down || is_settling
-            }
+            | "files-filling" | "files-lost" | "recordings-damaged" | "recordings-filling"
+            | "ssh-unavailable" => is_down || is_settling,
             "connector-gone" => facts.connectors.iter().any(|gone| gone.id.as_str() == subject),
             // The site still needs an operator when it is back.
             "site-returning-by-hand" => facts

@@ -129,6 +129,8 @@ pub(super) struct QueueFacts {
     pub(super) channel_waits: Vec<UrgentWait>,
     /// Whether there are waiting contacts that no on-duty agent can take now or soon.
     pub(super) is_unserved: bool,
+    /// Whether the queue is unserved although it has ready agents, from whom something keeps offers.
+    pub(super) has_blocked_agents: bool,
     /// Whether the queue's service level alarm is active.
     pub(super) is_alarm_active: bool,
 }
@@ -284,6 +286,9 @@ pub(super) fn evaluate_rules(facts: &AlarmFacts) -> BTreeMap<AlarmId, WantedAlar
         if vitals.has_lost_files {
             want(false, "files-lost", node, alarm::files_lost(node, site));
         }
+        if vitals.has_failed_ssh_socket {
+            want(false, "ssh-unavailable", node, alarm::ssh_unavailable(node, site));
+        }
         if vitals.has_filling_recordings_volume {
             want(false, "recordings-filling", node, alarm::recordings_filling(node, site));
         }
@@ -352,7 +357,11 @@ pub(super) fn evaluate_rules(facts: &AlarmFacts) -> BTreeMap<AlarmId, WantedAlar
     for queue in &facts.queues {
         let QueueFacts { id, target, is_unserved, .. } = queue;
         if *is_unserved {
-            want(true, "queue-unserved", id, alarm::queue_unserved(id));
+            let text = match queue.has_blocked_agents {
+                true => alarm::queue_blocked(id),
+                false => alarm::queue_unserved(id),
+            };
+            want(true, "queue-unserved", id, text);
         }
         let ServiceTarget { percent, within, .. } = target;
         if queue.is_below_target() {
@@ -378,6 +387,7 @@ pub(super) fn queue_facts() -> QueueFacts {
         recent: ServiceCounts::default(),
         channel_waits: vec![UrgentWait { wait: Millis::seconds(200), threshold: within }],
         is_unserved: false,
+        has_blocked_agents: false,
         is_alarm_active: false,
     }
 }

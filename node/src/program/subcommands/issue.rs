@@ -7,9 +7,10 @@ use acd::ids::NodeId;
 use i18n::tr;
 use proto::files::{self, Output};
 
+use crate::bootstrap::OWNER_FILE;
 use crate::environment::{SystemClock, WallClock};
 use crate::explain::Explanation;
-use crate::identity::{CertificateAuthority, IdentityError, Validity};
+use crate::identity::{CertificateAuthority, IdentityError, Validity, read_endpoints};
 use crate::program::arguments::IssueArguments;
 use crate::program::failure::Failure;
 use crate::program::output::{detail, say};
@@ -33,6 +34,10 @@ pub(crate) fn try_issue(arguments: &IssueArguments) -> Result<(), Failure> {
         )
         .into());
     }
+    let endpoints = match principal {
+        Some(_) if endpoints.is_empty() => &read_endpoints(&ca.with_file_name(OWNER_FILE)),
+        _ => endpoints,
+    };
     let ca = CertificateAuthority::load(ca)?;
     if principal.is_some() {
         // Removing a principal invalidates certificates issued in the same second, so wait for the

@@ -137,6 +137,7 @@ fn account_is_invited_reset_deactivated_and_reactivated() {
 #[test]
 fn nodes_reject_administration_by_other_roles() {
     let _turn = ClusterPermit::acquire_idle();
+    const SSH_KEY: &str = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAAXk=";
     let centre = WebFixture::isolated("admin-roles");
     let admin = Session::of(&centre, "zinaida");
     let crm = admin.get("/v1/admin/accounts/crm");
@@ -153,6 +154,10 @@ fn nodes_reject_administration_by_other_roles() {
         ("accounts/crm/reactivate", &change),
         ("accounts/crm/keys", &json!({ "name": "test", "revision": revision, "reason": "test" })),
         ("accounts/crm/revoke-key", &json!({ "id": key, "revision": revision, "reason": "test" })),
+        (
+            "accounts/crm/ssh-keys",
+            &json!({ "key": SSH_KEY, "revision": revision, "reason": "test" }),
+        ),
         ("wallboard-keys", &json!({ "name": "test", "reason": "test" })),
         ("webhooks/crm", &hook),
         ("webhooks/crm/remove", &json!({ "revision": 0, "reason": "test" })),

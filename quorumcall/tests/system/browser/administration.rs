@@ -390,6 +390,17 @@ fn keys_webhooks_and_erasure_take_effect() {
     page.click("button", "Remove shop");
     confirm(&page, &["keys and certificates stop working"]);
     assert!(!centre.world.must_run(&["config", "export"]).contains(r#"id = "shop""#));
+    page.click("button", "Add SSH key");
+    page.select_option("Account", "zinaida");
+    page.fill("textbox", "Public key", "-----BEGIN OPENSSH PRIVATE KEY-----");
+    inspect(&page, &["It was not sent"]);
+    page.fill("textbox", "Public key", "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAAXk= <i>laptop</i>");
+    confirm(&page, &["can log in as"]);
+    inspect(&page, &["<i>laptop</i>", "SHA256:"]);
+    page.screenshot("ssh-keys");
+    page.click("button", "Revoke <i>laptop</i>");
+    confirm(&page, &["its sessions end at once"]);
+    inspect(&page, &["No SSH keys"]);
     page.click("button", "Create wallboard key");
     page.fill("textbox", "Name", "Lobby");
     confirm(&page, &["no customer data"]);

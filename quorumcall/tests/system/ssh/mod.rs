@@ -165,3 +165,16 @@ fn key_logs_in_as_owner_without_shell() {
 
     lost_sites::check_sessions_survive_site_loss(&mut world, &sshd);
 }
+
+#[test]
+fn set_up_serves_an_ordinary_user_and_explains_failures() {
+    test_support::require_root("run sshd");
+    test_support::require_program("/usr/sbin/sshd", "openssh-server");
+    let _turn = ClusterPermit::acquire_idle();
+    let dir = tempfile::tempdir().expect("a directory");
+    let mut script = phone_lab::network::command("timeout");
+    script.args(["300", "sh", "-c", include_str!("set-up.sh"), "set-up.sh"]);
+    let output = script.arg(test_support::quorumcall_binary()).arg(dir.path()).output();
+    let output = output.expect("the process starts");
+    assert!(output.status.success(), "{}\n{}", text(&output.stdout), text(&output.stderr));
+}

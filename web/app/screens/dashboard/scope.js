@@ -38,9 +38,18 @@ export const isSupervisor = ({roles}) => roles.includes('supervisor')
 /** @param {User} user @param {Member} agent */
 export const canManageAgent = (user, agent) => isSupervisor(user) && hasAgent(user.supervises, agent)
 
+/** Supervisors and operators close queues and move agents, within the scope `closes`. @param {User} user */
+const isSupervisorOrOperator = user => isSupervisor(user) || user.roles.includes('operator')
+
 /** @param {User} user @param {string} queue */
-export const canCloseQueue = (user, queue) =>
-  (isSupervisor(user) || user.roles.includes('operator')) && hasQueue(user.closes, queue)
+export const canCloseQueue = (user, queue) => isSupervisorOrOperator(user) && hasQueue(user.closes, queue)
+
+/** @param {User} user @param {Member} agent */
+export const canMoveAgent = (user, agent) => isSupervisorOrOperator(user) && hasAgent(user.closes, agent)
+
+/** @param {User} user @param {{agents: string[]}} option A rebalancing option. */
+export const canApplyOption = (user, {agents}) =>
+  canRebalance(user) || (agents.length > 0 && isSupervisorOrOperator(user) && !user.closes)
 
 /** @param {User} user */
 export const canRebalance = user => isSupervisor(user) && !user.supervises

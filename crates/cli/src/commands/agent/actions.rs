@@ -321,7 +321,8 @@ fn run_action(
     let (freshness, agents) =
         conversation.request(|client| async move { who.find(&client).await })?;
     let mut agents = agents.into_iter().map(ActionRow::of).collect::<Result<Vec<_>, _>>()?;
-    match preview_action(&conversation, &action, &agents) {
+    let preview = preview_action(&conversation, &action, &agents);
+    match &preview {
         Some(forecast) => {
             for (command, row) in agents.iter_mut().enumerate() {
                 row.apply_preview(
@@ -355,7 +356,8 @@ fn run_action(
     let proposal = Proposal {
         text: plan.table(),
         failed_precondition,
-        confirmation: Confirmation::YesOrNo(action.confirmation_prompt(agents, talking)),
+        confirmation: Confirmation::YesOrNo(action.confirmation_prompt(agents, talking))
+            .unless_rejected(preview.as_ref()),
         needs_reason: action.needs_reason(),
         report: plan,
     };

@@ -129,7 +129,8 @@ pub(super) fn run(
     let proposal = Proposal {
         text: plan.table(),
         failed_precondition: None,
-        confirmation: Confirmation::YesOrNo(tr!("audit-undo-confirm", count)),
+        confirmation: Confirmation::YesOrNo(tr!("audit-undo-confirm", count))
+            .unless_rejected(forecast.as_ref()),
         needs_reason: false,
         report: plan,
     };

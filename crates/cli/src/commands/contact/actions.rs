@@ -67,7 +67,8 @@ pub(super) fn move_to_queue(
     let plan = ContactPlan::for_move(freshness, live, Destination::of(queue)?, forecast.as_ref());
     let change = PlannedCommand {
         failed_precondition: plan.failed_precondition(),
-        confirmation: Confirmation::YesOrNo(tr!("contact-move-confirm", contact, to)),
+        confirmation: Confirmation::YesOrNo(tr!("contact-move-confirm", contact, to))
+            .unless_rejected(forecast.as_ref()),
         needs_reason: false,
         command,
     };
@@ -89,7 +90,8 @@ pub(crate) fn remove(
     let plan = ContactPlan::for_removal(freshness, live, forecast.as_ref());
     let change = PlannedCommand {
         failed_precondition: plan.failed_precondition(),
-        confirmation: Confirmation::YesOrNo(tr!("contact-remove-confirm", contact)),
+        confirmation: Confirmation::YesOrNo(tr!("contact-remove-confirm", contact))
+            .unless_rejected(forecast.as_ref()),
         needs_reason: true,
         command,
     };

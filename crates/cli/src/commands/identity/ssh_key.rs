@@ -5,10 +5,9 @@ use acd::ids::PrincipalId;
 use acd::ssh_key::PublicKey;
 use acd::text::Label;
 use clap::{Args, Subcommand};
-use data_encoding::{BASE64, BASE64_NOPAD};
+use client::SshPublicKey;
 use i18n::{localise_received, tr};
 use proto::stored::v1 as stored;
-use ring::digest::{SHA256, digest};
 use serde::Serialize;
 
 use super::keys::{self, GrantArgs, KeyLabel, KeyRow};
@@ -40,8 +39,9 @@ pub struct SshKeyAddArgs {
     #[arg(value_name = "PRINCIPAL", value_parser = parse_principal)]
     pub principal: PrincipalId,
     /// Public key: the contents of a `.pub` file.
-    #[arg(long, value_name = "KEY", value_parser = parse_key)]
-    pub key: CommentedKey,
+    // Parsed later, because clap would print a private key in its error.
+    #[arg(long, value_name = "KEY", allow_hyphen_values = true)]
+    pub key: String,
     /// Name of the key [default: the key's comment].
     #[arg(long, value_name = "TEXT", value_parser = parse_reason)]
     pub name: Option<Label>,
@@ -59,36 +59,6 @@ pub struct SshKeyRevokeArgs {
     /// Confirmation and audit reason.
     #[command(flatten)]
     pub consent: Consent,
-}
-
-/// An SSH key with its comment.
-#[derive(Clone, Debug)]
-pub struct CommentedKey {
-    key: PublicKey,
-    comment: Option<Label>,
-}
-
-fn parse_key(text: &str) -> Result<CommentedKey, String> {
-    let form = tr!("ssh-key-invalid");
-    let mut fields = text.trim().splitn(3, [' ', '\t']);
-    let (Some(kind), Some(key)) = (fields.next(), fields.next()) else { return Err(form.into()) };
-    let has_prefix = |bytes: &[u8]| {
-        let length = u32::try_from(kind.len()).unwrap_or_default().to_be_bytes();
-        bytes.starts_with(&[&length[..], kind.as_bytes()].concat())
-    };
-    if !BASE64.decode(key.as_bytes()).is_ok_and(|bytes| has_prefix(&bytes)) {
-        return Err(form.into());
-    }
-    let comment = fields.next().and_then(|comment| Label::new(comment.trim()).ok());
-    let key = PublicKey::new(&format!("{kind} {key}")).map_err(|why| why.to_string())?;
-    Ok(CommentedKey { key, comment })
-}
-
-/// Returns the fingerprint in the format of `ssh-keygen -l`.
-fn fingerprint(key: &str) -> String {
-    let bytes = key.split(' ').nth(1).and_then(|key| BASE64.decode(key.as_bytes()).ok());
-    let hash = digest(&SHA256, &bytes.unwrap_or_default());
-    format!("SHA256:{}", BASE64_NOPAD.encode(hash.as_ref()))
 }
 
 #[derive(Debug, Serialize)]
@@ -110,7 +80,7 @@ type Row = KeyRow<SshKeyLabel>;
 
 fn row(stored: stored::SshKey) -> Row {
     let stored::SshKey { principal, key, name, added_ms, expires_ms } = stored;
-    let mark = SshKeyLabel { fingerprint: fingerprint(&key), key };
+    let mark = SshKeyLabel { fingerprint: SshPublicKey::fingerprint(&key), key };
     Row { principal, name, mark, added_ms, expires_ms }
 }
 
@@ -164,8 +134,12 @@ fn add(
     args: &SshKeyAddArgs,
     terminal: &mut dyn Terminal,
 ) -> Result<CommandOutput, Failure> {
-    let SshKeyAddArgs { principal, key: CommentedKey { key, comment }, name, grant } = args;
-    let name = name.clone().or_else(|| comment.clone()).map_or_else(|| Label::new("key"), Ok);
+    let SshKeyAddArgs { principal, key, name, grant } = args;
+    let SshPublicKey { key, comment } = SshPublicKey::parse(key).map_err(|why| Failure {
+        code: ErrorCode::InvalidArgument,
+        ..unsuitable(&why.to_string())
+    })?;
+    let name = name.clone().or(comment).map_or_else(|| Label::new("key"), Ok);
     let name = name.map_err(|why| unsuitable(&why.to_string()))?;
     let SshKeyList { freshness, ssh_keys } = list(conversation, ReadArgs { linearizable: true })?;
     let now_ms = freshness.now_ms;
@@ -187,12 +161,7 @@ fn add(
         added_ms: now_ms,
         expires_ms: expires.map(|expires| expires.0),
     };
-    let command = IdentityCommand::PutSshKey {
-        principal: principal.clone(),
-        key: key.clone(),
-        name,
-        expires,
-    };
+    let command = IdentityCommand::PutSshKey { principal: principal.clone(), key, name, expires };
     keys::add(options, conversation, grant, terminal, row(added), consequences, command)
 }
 
@@ -281,6 +250,13 @@ mod tests {
         assert_eq!(added["outcome"]["outcome"], "done");
         let output = node.run(&["identity", "ssh-key", "add", "vera", "--key", "ssh-ed25519 AAAA"]);
         assert!(output.err.contains(".pub"), "{}", output.err);
+        let private = "-----BEGIN OPENSSH PRIVATE KEY-----\nc2VjcmV0";
+        let output = node.run(&["identity", "ssh-key", "add", "vera", "--key", private]);
+        assert!(
+            output.err.contains("a private key") && !output.err.contains("c2Vj"),
+            "{}",
+            output.err
+        );
         let fingerprint = added["fingerprint"].as_str().expect("a text").to_owned();
         assert_eq!(fingerprint.len(), "SHA256:".len() + 43);
         // Scripts revoke without a terminal and without `--yes`.

@@ -101,6 +101,7 @@ pub(super) fn close_or_reopen(
         },
         _ => Confirmation::YesOrNo(plan.confirmation_prompt()),
     };
+    let confirmation = confirmation.unless_rejected(forecast.as_ref());
     let needs_reason = closing.is_some();
     let planned = PlannedCommand { failed_precondition, confirmation, needs_reason, command };
     ChangeFlow { options, consent, terminal, out }.send(&conversation, plan, planned)

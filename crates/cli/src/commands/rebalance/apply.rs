@@ -114,7 +114,7 @@ impl Application<'_> {
         let proposal = Proposal {
             text: plan.text(),
             failed_precondition: None,
-            confirmation: Confirmation::YesOrNo(question),
+            confirmation: Confirmation::YesOrNo(question).unless_rejected(preview.as_ref()),
             needs_reason: true,
             report: plan,
         };

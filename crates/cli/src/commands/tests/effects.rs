@@ -66,7 +66,7 @@ const LINES: &[(&str, Effect)] = &[
     ("identity key add crm --name import", Effect::Change),
     ("identity key list", Effect::Read),
     ("identity key revoke 5f2b01c47a9e", Effect::Change),
-    ("identity ssh-key add vera --key 'ssh-ed25519 AAAAC3NzaC1lZDI1NTE5'", Effect::Change),
+    ("identity ssh-key add vera --key 'ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAAXk='", Effect::Change),
     ("identity ssh-key list", Effect::Read),
     ("identity ssh-key revoke k", Effect::Change),
     ("customer erase +380441234567", Effect::Change),

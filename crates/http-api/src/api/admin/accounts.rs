@@ -19,6 +19,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::json;
 
 use super::keys::{ApiKeyView, api_keys};
+use super::ssh_keys::{SshKeyView, ssh_keys};
 use super::{ADMIN_ROLES, Reason, stale_revision};
 use crate::cluster::administration::Idempotency;
 use crate::cluster::request_context::RequestContext;
@@ -64,6 +65,7 @@ struct Account {
     certificates: usize,
     /// Number of SSH keys.
     ssh_keys: usize,
+    ssh_public_keys: Vec<SshKeyView>,
     api_keys: Vec<ApiKeyView>,
 }
 
@@ -96,6 +98,7 @@ impl From<api::IdentityRow> for Account {
             signed_in_at: row.sessions.last().and_then(|session| format_time(session.began_ms)),
             certificates: row.certificates.len(),
             ssh_keys: row.ssh_keys.len() - api_keys.len(),
+            ssh_public_keys: ssh_keys(&row).map(SshKeyView::from).collect(),
             api_keys,
             sso: row.sso_binding.map(SsoBinding::from),
             principal: row.principal,

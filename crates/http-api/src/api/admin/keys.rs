@@ -22,7 +22,7 @@ use crate::views::{Time, format_time};
 
 /// The number of hash digits in a key's id, as in `quorumcall identity key list`.
 const ID_DIGITS: usize = 12;
-const VALIDITY_DAYS_MAX: u64 = 3_650;
+pub(super) const VALIDITY_DAYS_MAX: u64 = 3_650;
 
 /// An API key, without its secret.
 #[derive(Debug, Serialize, JsonSchema)]
@@ -122,10 +122,7 @@ async fn register(
     principal: &str,
     NewApiKey { name, days, revision, reason }: NewApiKey,
 ) -> Result<Response<Body>, Problem> {
-    if let Some(value) = days.filter(|days| !(1..=VALIDITY_DAYS_MAX).contains(days)) {
-        let (min, max) = (1, VALIDITY_DAYS_MAX);
-        return Err(Rejection::OutOfRange { what: "days", value, min, max }.into());
-    }
+    let validity_ms = validity_ms(days)?;
     let (row, now_ms) = match revision {
         Some(revision) => read_unchanged(context, idempotency, principal, &revision).await?,
         None => read_account(context, principal).await?,
@@ -135,7 +132,7 @@ async fn register(
         principal: row.principal,
         key: key.public().as_str().to_owned(),
         name,
-        expires_ms: days.map(|days| now_ms + Millis::days(days).0),
+        expires_ms: validity_ms.map(|validity| now_ms + validity),
     });
     let change = context.commit(idempotency, reason.into(), wrap(command)).await?;
     // The secret generated for a retry is not in use.
@@ -157,6 +154,15 @@ async fn revoke(
     let key = key.ok_or_else(|| Problem::not_found(format!("key {id:?} not found")))?;
     let command = Command::DeleteSshKey(DeleteSshKey { key });
     context.submit_change(&idempotency, reason.into(), wrap(command)).await
+}
+
+/// Checks a key's validity in days, and converts it.
+pub(super) fn validity_ms(days: Option<u64>) -> Result<Option<u64>, Problem> {
+    if let Some(value) = days.filter(|days| !(1..=VALIDITY_DAYS_MAX).contains(days)) {
+        let (min, max) = (1, VALIDITY_DAYS_MAX);
+        return Err(Rejection::OutOfRange { what: "days", value, min, max }.into());
+    }
+    Ok(days.map(|days| Millis::days(days).0))
 }
 
 /// Returns an account's API keys, which the cluster lists together with its SSH keys.

@@ -27,7 +27,7 @@ use crate::api::reads::service::freshness::{is_current, time_zone};
 use crate::api::reads::service::{ReadsService, Viewer};
 use crate::environment::DiskSpace;
 use crate::node::Node;
-use crate::peers::RollbackState;
+use crate::peers::{RollbackState, client_endpoints};
 use crate::replica::RollingWindow;
 
 impl<RT: AsyncRuntime> ReadsService<RT> {
@@ -48,6 +48,8 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
         let (freshness, mut cluster) = scan.await?;
         add_local_data(&mut cluster, &self.node, &freshness);
         self.add_last_copies(&mut cluster.nodes);
+        cluster.endpoints =
+            client_endpoints(self.node.state().view().centre(), self.node.directory());
         Ok(api::GetClusterResponse { freshness: Some(freshness), cluster: Some(cluster) })
     }
 }
@@ -95,6 +97,7 @@ pub(in crate::api) fn basic_status(centre: &Centre) -> BasicClusterStatus {
         time_zone: time_zone(centre),
         lines: Vec::new(),
         lines_shortened: false,
+        endpoints: Vec::new(),
         test_call_connector: centre
             .test_call_connector()
             .map(|id| id.to_string())
@@ -116,7 +119,9 @@ pub(in crate::api) fn with_sites(
     let sites = board.site_rows_within(scope).into_iter().map(|row| {
         let agents_at = agents_at.remove(row.site.id()).unwrap_or_default();
         let rolling = rolling::of_site(window, scope, row.site);
-        site_status(row, rolling, agents_at)
+        let usage = row.site.drain.and_then(|_| board.server_use(row.site.id()));
+        let drain_work = usage.map(|it| it.offered + it.talking + it.wrapping_up);
+        api::SiteStatus { drain_work, ..site_status(row, rolling, agents_at) }
     });
     let sites = sites.collect();
     let mut cluster = api::ClusterStatus { state_hash, sites, ..cluster };
@@ -281,6 +286,7 @@ fn site_status(
         rolling: Some(rolling),
         handled_at: Some(api::Carriers { sites: handled_at }),
         agents_at,
+        drain_work: None,
     }
 }
 

@@ -390,7 +390,7 @@ fn package_installs_upgrades_and_purges_safely() {
     set_up_ssh_under_an_older_unit(&machine);
     let printed = machine.run(SET_UP_SSH);
     assert!(
-        !printed.contains("restart"),
+        printed.contains("A test log-in as noc"),
         "the running node accepts logins without a restart: {printed}"
     );
     assert!(printed.contains("quorumcall identity ssh-key add"), "{printed}");

@@ -1,12 +1,12 @@
-// Service accounts, their API keys, and wallboard keys.
+// Service accounts, their API keys, wallboard keys and SSH keys.
 
 import {FieldError} from '../../../components/dialog.js'
 import {field} from '../../../components/field.js'
 import {confirmPlan} from '../../../components/plan-dialog.js'
 import {dataTable} from '../../../components/table.js'
 import {toastError} from '../../../components/toast.js'
-import {badge, button, card, emptyState, loadingState} from '../../../components/widgets.js'
-import {change, now} from '../../../core/api.js'
+import {button, card, emptyState, loadingState} from '../../../components/widgets.js'
+import {change} from '../../../core/api.js'
 import {h} from '../../../core/dom.js'
 import {formatDate} from '../../../core/format.js'
 import {t} from '../../../core/i18n.js'
@@ -15,23 +15,18 @@ import {canEdit, loadConfig} from '../config/model.js'
 import {reviewChanges} from '../config/review.js'
 import {shareableUrl, showSecret} from '../secret.js'
 import {callout, facts, inputValue, planOf} from '../section.js'
-import {keyOwners, serviceAccounts} from './model.js'
+import {keyOwners, serviceAccounts, sshKeyOwners} from './model.js'
 import {editServiceAccount, serviceAccountTable} from './service-account.js'
+import {addSshKey, revokeSshKey, sshKeyTable} from './ssh.js'
+import {expiry, validityField} from './validity.js'
 
 /** @typedef {import('../accounts.js').Account} Account */
 /** @typedef {import('../../../api-types.js').ApiKey & {account: Account}} Key */
 
-const VALIDITY_DAYS = [30, 90, 365]
 const NAME_BYTES_MAX = 200
 
 const rolesText = (/** @type {string[]} */ roles) => roles.map(role => t(`admin-role-${role}`)).join(', ')
 const isWallboard = (/** @type {Account} */ {roles}) => roles.join() === 'wallboard'
-
-/** @param {Key} key */
-function expiry({expires_at: at}) {
-  if (!at) return t('admin-until-revoked')
-  return Date.parse(at) <= now() ? badge(t('admin-expired'), 'bad') : formatDate(at)
-}
 
 /**
  * Creates a key and shows it once.
@@ -39,7 +34,6 @@ function expiry({expires_at: at}) {
  * @param {string} [owner] The account to preselect.
  */
 async function createKey(accounts, owner) {
-  const validity = VALIDITY_DAYS.map(days => ({value: String(days), label: t('admin-days', {days})}))
   const options = (accounts ?? []).map(({principal}) => ({value: principal, label: principal}))
   const account = {label: t('admin-account'), name: 'principal', options, value: owner}
   const hint = t(accounts ? 'admin-key-name-hint' : 'admin-wallboard-name-hint')
@@ -51,13 +45,7 @@ async function createKey(accounts, owner) {
       'div',
       {class: 'field-pair'},
       accounts && field({...account, type: 'select', required: true}),
-      field({
-        label: t('admin-validity'),
-        name: 'days',
-        type: 'select',
-        value: accounts ? '365' : '',
-        options: [...validity, {value: '', label: t('admin-until-revoked')}],
-      }),
+      validityField(accounts ? '365' : ''),
     ),
   )
   /** @type {{key: string | null} | undefined} */
@@ -169,6 +157,7 @@ export async function mount({page, signal, user}) {
   const after = (/** @type {Promise<unknown>} */ change) => change.then(reload).catch(toastError)
   const api = keyTable('api', key => after(revokeKey(key)))
   const wallboard = keyTable('wallboard', key => after(revokeKey(key)))
+  const ssh = sshKeyTable(key => after(revokeSshKey(key)))
   const services = serviceAccountTable(
     isEditable
       ? {
@@ -185,6 +174,8 @@ export async function mount({page, signal, user}) {
     const keys = accounts.flatMap(account => account.api_keys.map(key => ({...key, account})))
     api.rows = keys.filter(key => !isWallboard(key.account))
     wallboard.rows = keys.filter(key => isWallboard(key.account))
+    // A gateway of release 0.1.6 lists no SSH keys.
+    ssh.rows = accounts.flatMap(account => account.ssh_public_keys?.map(key => ({...key, account})) ?? [])
     services.rows = serviceAccounts(config, accounts)
   }
 
@@ -211,6 +202,10 @@ export async function mount({page, signal, user}) {
     icon: 'plus',
     onclick: () => after(createKey(null)),
   })
+  const sshAction = button(t('admin-add-ssh-key'), {
+    icon: 'plus',
+    onclick: () => after(addSshKey(sshKeyOwners(config, accounts), accounts)),
+  })
   const head = (/** @type {string} */ kind) => ({
     title: t(`admin-${kind}-keys`),
     subtitle: t(`admin-${kind}-keys-hint`),
@@ -228,5 +223,6 @@ export async function mount({page, signal, user}) {
     ),
     card({...head('api'), actions: apiAction}, api),
     card({...head('wallboard'), actions: wallboardAction}, wallboard),
+    card({...head('ssh'), actions: sshAction}, ssh),
   )
 }

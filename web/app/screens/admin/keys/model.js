@@ -37,3 +37,28 @@ export function keyOwners(config, accounts) {
   const rank = (/** @type {Account} */ {roles}) => (roles.includes('ingress') ? 0 : 1)
   return accounts.filter(isOwner).sort((a, b) => rank(a) - rank(b))
 }
+
+/** The roles that have something to do in the console. */
+const CONSOLE_ROLES = ['admin', 'supervisor', 'operator', 'viewer']
+
+/**
+ * Returns the accounts that may own an SSH key.
+ * @param {{principals: {entry: any}[]}} config
+ * @param {Account[]} accounts
+ */
+export const sshKeyOwners = (config, accounts) =>
+  keyOwners(config, accounts).filter(({roles}) => roles.some(role => CONSOLE_ROLES.includes(role)))
+
+/** Recognises a private key, so that it never leaves the browser. @param {string} text */
+export const isPrivateKey = text => /PRIVATE KEY|PuTTY-User-Key-File/.test(text)
+
+/**
+ * Returns the account to which the public key in `text` is registered.
+ * @param {string} text
+ * @param {Account[]} accounts
+ */
+export function holderOf(text, accounts) {
+  // PuTTY wraps the key's lines.
+  const compact = text.replace(/\s/g, '')
+  return accounts.find(account => account.ssh_public_keys?.some(({key}) => compact.includes(key.split(' ')[1])))
+}

@@ -58,7 +58,7 @@ export function describeMove(centre, grades, {queues = []}) {
 
 /** Builds the queue and site fields, filled in with the placement that the move edits. @param {ActionContext} context @param {AgentDetail} agent @param {boolean} isPermanent */
 function placementFields({live, user}, agent, isPermanent) {
-  const [allowed, start] = [moveChoices(user.supervises, agent, isPermanent), startingPlacement(agent, isPermanent)]
+  const [allowed, start] = [moveChoices(user.closes, agent, isPermanent), startingPlacement(agent, isPermanent)]
   const grades = Array.from({length: 10}, (_, index) => ({
     value: String(index + 1),
     label: t('dashboard-priority', {grade: index + 1}),
@@ -103,8 +103,8 @@ export async function moveAgent(context, id) {
   let agent = await readAgent(id)
   // A supervisor who has only borrowed the agent cannot keep them.
   const canKeep =
-    managesPermanently(user.supervises, agent) ||
-    live.current.queues.some(({queue}) => hasQueue(user.supervises, queue))
+    managesPermanently(user.closes, agent) ||
+    live.current.queues.some(({queue}) => hasQueue(user.closes, queue))
   const duration = durationFields(MOVE_MINUTES, canKeep ? [{value: PERMANENT, label: t('dashboard-permanently')}] : [])
   const placement = h('div', {class: 'stack'}, ...placementFields(context, agent, false))
   let isPermanent = false

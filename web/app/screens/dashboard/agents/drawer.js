@@ -10,7 +10,7 @@ import {monitorButtons} from '../actions/agent-buttons.js'
 import {changeAgentState} from '../actions/agent-state.js'
 import {moveAgent, returnAgent} from '../actions/move-agent.js'
 import {findAgent, personName, queueName, servedQueues, siteName, timeInState} from '../centre.js'
-import {canManageAgent} from '../scope.js'
+import {canManageAgent, canMoveAgent} from '../scope.js'
 import {agentBadge, factList, urlOf} from '../shared.js'
 import {StateHistories, timelineNotice, toSpans, withContactTime} from './state-history.js'
 
@@ -94,10 +94,11 @@ function stateSection(centre, histories, agent) {
 
 /** @param {import('../index.js').ActionContext} context @param {Agent} agent */
 function actions(context, agent) {
-  if (!canManageAgent(context.user, agent)) return []
-  const small = true
+  if (!canMoveAgent(context.user, agent)) return []
+  const [small, canManage] = [true, canManageAgent(context.user, agent)]
   return [
-    agent.state !== 'offline' &&
+    canManage &&
+      agent.state !== 'offline' &&
       button(t('dashboard-change-status'), {key: 'status', small, onclick: () => changeAgentState(context, agent)}),
     button(t('dashboard-move-to-queues'), {
       key: 'move',
@@ -111,7 +112,8 @@ function actions(context, agent) {
         onclick: () => returnAgent(context, agent.agent).catch(toastError),
       }),
     monitorButtons(context, agent),
-    agent.state === 'writing' &&
+    canManage &&
+      agent.state === 'writing' &&
       button(t('dashboard-read-along'), {key: 'read', small, href: urlOf('/messages', {agent: agent.agent})}),
   ]
 }

@@ -16,7 +16,7 @@ import {
 import {t} from '../../../core/i18n.js'
 import {queueName} from '../centre.js'
 import {repeat} from '../repeat.js'
-import {canRebalance} from '../scope.js'
+import {canApplyOption, canRebalance} from '../scope.js'
 import {plainTable, sum, urlOf} from '../shared.js'
 import {applyOption, restoreRouting} from './apply-option.js'
 import {describeEffects, levelWithRange, optionTitle, verdictTone} from './options.js'
@@ -92,7 +92,7 @@ export function mountRebalancing(context) {
       h('span', {class: `glyph is-${verdictTone(option)}`}, icon(option.agents.length ? 'agents' : 'transfer')),
       h('span', {class: 'lines grow'}, h('b', null, title), h('small', null, describeEffects(live.current, option))),
       badge(t(`dashboard-verdict-${option.verdict}`), verdictTone(option), {dot: true}),
-      canRebalance(user) &&
+      canApplyOption(user, option) &&
         button(t('dashboard-review'), {kind, 'aria-label': `${t('dashboard-review')}: ${title}`, onclick: review}),
     )
   }

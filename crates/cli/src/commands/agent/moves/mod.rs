@@ -115,8 +115,10 @@ pub(super) fn run(
             |row: &usize| Command::Config(plan.row(*row).to_command(args.to_site.clone(), left));
         to_do.iter().map(command).collect()
     };
+    let mut preview = None;
     if !to_do.is_empty() {
-        plan.apply_preview(Preview::request(&conversation, &commands(&plan)).as_ref(), &queues);
+        preview = Preview::request(&conversation, &commands(&plan));
+        plan.apply_preview(preview.as_ref(), &queues);
     }
     // A temporary move of one agent needs no confirmation, except in the console, where a stray key
     // could trigger it.
@@ -128,6 +130,7 @@ pub(super) fn run(
             Confirmation::NotNeeded
         } else {
             Confirmation::YesOrNo(confirmation_prompt(args, &plan, period))
+                .unless_rejected(preview.as_ref())
         },
         needs_reason: true,
         report: plan,

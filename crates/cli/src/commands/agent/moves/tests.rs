@@ -7,11 +7,15 @@ use acd::config::{AgentConfig, Assignment, Capacity, Grade, QueueConfig};
 use acd::ids::{AgentId, ContactId, QueueId, SiteId};
 use acd::text::Label;
 use acd::time::Millis;
+use clap::Parser;
 use proto::api::v1 as api;
 use serde_json::json;
 use test_node::{Fault, TestNode};
 
+use crate::commands::agent::AgentVerb;
 use crate::commands::tests::assert_documented;
+use crate::commands::{self, Cli};
+use crate::terminal::Terminal;
 use crate::testing::{CliRun, RunCli};
 
 fn agent(id: &str) -> AgentId {
@@ -142,6 +146,35 @@ fn temporary_move_of_one_agent_needs_no_confirmation() {
             "{more:?}"
         );
     }
+}
+
+#[test]
+fn plan_that_will_be_rejected_is_not_offered_for_confirmation() {
+    struct Attended;
+    impl Terminal for Attended {
+        fn is_attended(&self) -> bool {
+            true
+        }
+
+        fn prompt(&mut self, _: &str, question: &str) -> std::io::Result<String> {
+            panic!("asked {question}")
+        }
+
+        fn say(&mut self, _: &str) {}
+
+        fn progress(&mut self, _: usize, _: usize) {}
+    }
+    let node = node(1);
+    node.state().canned.preview = Some(test_node::preview_with(Err("not-permitted")));
+    let identity = node.identity(test_node::ADMIN, &[node.address]);
+    let line = ["quorumcall", "--identity", identity.to_str().expect("UTF-8")];
+    let line = line.into_iter().chain(["agent", "move", "agent-00", "--to", "billing"]);
+    let cli = Cli::try_parse_from(line).expect("valid");
+    let commands::Command::Agent(AgentVerb::Move(args)) = &cli.command else { panic!() };
+    let output = super::run(&cli.options, args, &mut Attended).expect("the plan");
+    assert!(output.text.contains("would currently be REJECTED"), "{}", output.text);
+    assert!(output.failure.is_some_and(|failure| failure.why.contains("not-permitted")));
+    assert!(node.state().commands.is_empty());
 }
 
 #[test]

@@ -152,7 +152,8 @@ impl Disruption {
             (plan.test_call.is_some() && is_complete).then(|| test_call_answer_ms(drill).is_some());
         let carrier_failover_unproven = plan.test_call.is_none() && drill.calls_at_site > 0;
         let alarm = format!("drill-failed:{}", drill.id);
-        let failed = drill.aborted.as_ref().is_some_and(|it| it.by.starts_with("node-"))
+        let is_node = |by: &str| by.strip_prefix("node-").is_some_and(|n| n.parse::<u64>().is_ok());
+        let failed = drill.aborted.as_ref().is_some_and(|it| is_node(&it.by))
             || test_call_answered == Some(false)
             || is_complete && carrier_failover_unproven
             || evidence.alarms.iter().any(|it| it.id == alarm);
