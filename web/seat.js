@@ -3,6 +3,7 @@
  * closed, another one takes over within the 10 s for which the session waits.
  */
 import {listen} from './events.js'
+import {followAdvice} from './home.js'
 import {missOthers} from './kept.js'
 import {COUNTS_FOR_MS, Refusal, askAt, isInDoubt, isOpen, learn, prefer} from './link.js'
 import {stopwatch} from './stopwatch.js'
@@ -21,11 +22,12 @@ import {withTimes} from './times.js'
  * @typedef {{
  *   session?: number, presence: Presence, pending: Reason | null, closed_media: string[], contacts: Contact[],
  *   through?: string | null, outages?: Record<string, 'lost' | 'returning'>, island?: string | null,
+ *   availability?: {move_to: string[], work_site: string | null, gateway_site: string | null},
  * }} State `through` is the city of the node that has the session; gateways of earlier releases do not tell it. `island` is the
  *   city that serves its callers alone
  * @typedef {{
  *   state?: State, gateway?: string, city?: string, lost?: number, over?: string, by?: string | null, ahead: number,
- *   dropsLate?: boolean,
+ *   dropsLate?: boolean, isUnlisted?: boolean,
  * }} Seat where the session is; since when no gateway answers; why it is over, and who ended it; the gateway's clock less
  *   this one, in ms; whether the gateway can be told until when an act counts, which those of earlier releases refuse
  */
@@ -63,6 +65,14 @@ let line = new AbortController()
 /** @type {(seat: Seat) => void} */
 let show = () => {}
 const tabs = new BroadcastChannel(NAME)
+const moveIfAdvised = followAdvice(
+  () => seat,
+  gateway => {
+    left = performance.now()
+    prefer(gateway)
+    begin()
+  },
+)
 
 /** Whether this tab has the event stream. */
 export const isFirst = () => leads
@@ -105,6 +115,7 @@ export function begin() {
       beat: ({now, drops_late: dropsLate}) => {
         const ahead = Date.parse(now) - Date.now()
         if (Math.abs(ahead - seat.ahead) > CLOCK_MS || dropsLate !== seat.dropsLate) change({ahead, dropsLate})
+        moveIfAdvised()
       },
       over: ({why, by}) => {
         if (why === 'taken-over' && performance.now() - left < LEFT_MS) {
@@ -126,7 +137,7 @@ export function begin() {
       },
     },
     found: gateway => {
-      change({gateway, lost: undefined})
+      change({gateway, lost: undefined, isUnlisted: undefined})
       whereIs(gateway)
     },
     lost: () => {
@@ -227,7 +238,7 @@ async function whereIs(gateway) {
   try {
     const {site, gateways} = await askAt(gateway, 'GET', '/seat/me', undefined, PATIENCE_MS)
     learn(gateways)
-    if (gateway === seat.gateway) change({city: site})
+    if (gateway === seat.gateway) change({city: site, isUnlisted: !gateways.includes(gateway)})
   } catch (error) {
     if (error instanceof Refusal && error.status === 401) reload()
   }

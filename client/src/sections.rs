@@ -12,6 +12,10 @@ pub trait SessionSection: Message + Default {
     const NAME: &'static str;
 }
 
+impl SessionSection for proto::api::v1::Availability {
+    const NAME: &'static str = "availability";
+}
+
 /// The current sections of an agent's session.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Sections(BTreeMap<String, Bytes>);

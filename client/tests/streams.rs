@@ -583,6 +583,16 @@ async fn idle_session_leaves_stalled_node_and_returns_seamlessly() {
 }
 
 #[tokio::test]
+async fn session_leaves_drained_site_seamlessly() {
+    let nodes = [1, 2, 3].map(FakeNode::start);
+    let mut desktop = Desktop::new("anna", three_site_endpoints(&nodes), STEP_TIMEOUT);
+    assert_eq!(next_desktop_event(&mut desktop, as_opened).await, 0);
+
+    nodes[0].advise_move_to("dnipro");
+    assert_eq!(as_opened(next_desktop_event(&mut desktop, Some).await), Some(2));
+}
+
+#[tokio::test]
 async fn session_is_reopened_when_its_node_becomes_a_relay() {
     use NodeAdvice::{Relay, Stalled};
     let nodes = [1, 2, 3].map(FakeNode::start);

@@ -111,7 +111,7 @@ impl Centre {
                 let config = self.sites.by_key(site.as_str())?.config.clone();
                 SiteCommand::Put { config, expected }
             }
-            SiteCommand::Drain { site, .. } => {
+            SiteCommand::Drain { site, .. } | SiteCommand::DrainOffDuty { site, .. } => {
                 SiteCommand::CancelDrain { site: site.clone(), expected }
             }
             SiteCommand::SetNodeRole { node, fewer, .. } => SiteCommand::SetNodeRole {

@@ -9,7 +9,6 @@
 //! while it is in service.
 
 use crate::agent::{Agent, Session};
-use crate::event::SiteState;
 use crate::ids::{NodeId, PrincipalId, SiteId};
 use crate::level;
 use crate::site::{NodeRole, Site};
@@ -69,14 +68,13 @@ impl Centre {
         self.sites.find(site.as_str()).filter(|_| self.relays_sessions(node, site))
     }
 
-    /// Returns whether an agent with this session can receive offers, given the state of the
-    /// session's site. At a lost site, this requires a session relayed by another site's node,
-    /// since the lost site's own nodes lag behind the log.
+    /// Returns whether an agent with this session can receive offers, given the states of the
+    /// session's sites.
     pub(crate) fn session_takes_offers(&self, session: Session) -> bool {
-        let site = self.sites.get(session.site);
         let is_relayed =
-            || self.nodes.get(&session.node).is_some_and(|node| node.site != session.site);
-        site.takes_offers(self.feature_level) && (site.state != SiteState::Lost || is_relayed())
+            || self.nodes.get(&session.node).is_some_and(|node| node.site != session.host);
+        self.sites.get(session.host).serves_session(is_relayed, self.feature_level)
+            && !self.sites.get(session.site).is_off_duty()
     }
 
     /// Returns the site at which a principal is registered.

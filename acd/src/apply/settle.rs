@@ -120,6 +120,7 @@ impl Centre {
             return false;
         }
         if reclassify {
+            self.update_phone_drained(slot);
             let key = self.supply_key(slot);
             self.matcher.classify(slot, key);
         }
@@ -145,12 +146,11 @@ impl Centre {
     /// agent who has a session.
     pub(crate) fn supply_key(&self, slot: Slot<Agent>) -> SupplyKey {
         let agent = self.agents.get(slot);
-        let site = match agent.session {
-            Some(session) => session.site,
-            None => unreachable!("an agent in a routing class must have a session"),
+        let Some(session) = agent.session else {
+            unreachable!("an agent in a routing class must have a session");
         };
-        let local_only = self.sites.get(site).is_local_only(self.feature_level);
-        SupplyKey::of(agent, site, local_only, &self.queues, &self.skills)
+        let (host, level) = (self.sites.get(session.host), self.feature_level);
+        SupplyKey::of(agent, session, host, level, &self.sites, &self.queues, &self.skills)
     }
 
     /// Re-evaluates the contacts that are waiting for `agent` as their preferred agent, so that
@@ -164,23 +164,6 @@ impl Centre {
                 self.refresh_demand(contact);
             }
         }
-    }
-
-    /// Marks draining sites as drained once their agents have no work left.
-    fn finish_drains(&mut self) {
-        if self.drains_to_check.is_empty() {
-            return;
-        }
-        let mut sites = core::mem::take(&mut self.drains_to_check);
-        sites.sort_unstable_by_key(|s| self.sites.try_get(*s).map(|site| site.seq));
-        sites.dedup();
-        for slot in sites.drain(..) {
-            let Some(site) = self.sites.try_get(slot) else { continue };
-            if site.state == SiteState::Draining && site.engaged == 0 {
-                self.set_site_state(slot, SiteState::Drained);
-            }
-        }
-        self.drains_to_check = sites; // Reuse the allocation; the loop adds no sites.
     }
 
     /// Sets a site's service state and emits an event for the change. The calling function must

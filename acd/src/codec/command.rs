@@ -358,6 +358,7 @@ stored_commands! {
         DeclareLost { site, expected }
         Rescue { site, expected }
         Drain { site, callback, force, expected; deadline as deadline_ms, expiry as expiry_ms }
+        DrainOffDuty { site, callback, force, expected; deadline as deadline_ms, expiry as expiry_ms }
         CancelDrain { site, expected }
         Return { site, expected }
     }

@@ -416,7 +416,7 @@ stored_events! {
             WrapUpEnded { contact } as WrapUpEnded(wrap_up_ended),
         }
         message {
-            LoggedIn { epoch, node, site, instead_of }
+            LoggedIn { epoch, node, site, host, instead_of }
             Moved { ; until as until_ms => any_time_or_none }
         }
     }

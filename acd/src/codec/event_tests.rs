@@ -180,8 +180,13 @@ fn contact_events() -> Vec<ContactEvent> {
 
 fn agent_events() -> Vec<AgentEvent> {
     use AgentEvent as A;
-    let logged_in =
-        |instead_of| A::LoggedIn { epoch: EPOCH, node: NodeId(7), site: site(), instead_of };
+    let logged_in = |instead_of: Option<_>| A::LoggedIn {
+        epoch: EPOCH,
+        node: NodeId(7),
+        site: site(),
+        host: instead_of.map(|_| site()),
+        instead_of,
+    };
     let records = samples::agent_records().into_iter().map(Box::new).map(A::StateEnded);
     let mut samples = vec![
         logged_in(None),

@@ -169,10 +169,14 @@ shown! {
     agent_metrics_to_stored(Block<AgentCounters>) -> v1::AgentMetrics;
 }
 
-/// Converts an agent's session at `site` to its stored form.
-pub fn session_to_stored(session: &Session, site: &SiteId) -> v1::Session {
-    let Session { epoch, node, site: _ } = session;
-    v1::Session { epoch: epoch.0, node: node.0, site: site.to_stored() }
+/// Converts an agent's session to its stored form. `site_id` looks up a site's id.
+pub fn session_to_stored<'a>(
+    session: &Session,
+    site_id: impl Fn(crate::table::Slot<crate::site::Site>) -> &'a SiteId,
+) -> v1::Session {
+    let Session { epoch, node, site, host } = *session;
+    let host = (host != site).then(|| site_id(host).to_stored());
+    v1::Session { epoch: epoch.0, node: node.0, site: site_id(site).to_stored(), host }
 }
 
 /// Converts a contact's assignment to an agent to its protobuf form.

@@ -196,7 +196,8 @@ pub enum SiteCommand {
         /// The site's expected revision, or `None` to skip the check.
         expected: Option<Revision>,
     },
-    /// Drains a site: stops routing new contacts to it and lets its current conversations finish.
+    /// Drains a site's servers for maintenance: the sessions on its nodes and, from feature level 7,
+    /// the phones on its PBX get no new offers. Its agents keep working through other sites.
     Drain {
         /// The site to drain.
         site: SiteId,
@@ -211,6 +212,22 @@ pub enum SiteCommand {
         callback: bool,
         /// Whether conversations still in progress at the site are disconnected at the drain's
         /// deadline.
+        force: bool,
+        /// The site's expected revision, or `None` to skip the check.
+        expected: Option<Revision>,
+    },
+    /// Drains a site like [`Drain`](Self::Drain), and also takes its agents off duty: they get no new
+    /// offers, wherever their sessions are.
+    DrainOffDuty {
+        /// The site to drain.
+        site: SiteId,
+        /// The time from now until pending offers are withdrawn.
+        deadline: Millis,
+        /// The time from now until the site returns to service automatically, if it is healthy.
+        expiry: Millis,
+        /// Whether calls and chats waiting at the site become callbacks at the deadline.
+        callback: bool,
+        /// Whether conversations are disconnected at the deadline.
         force: bool,
         /// The site's expected revision, or `None` to skip the check.
         expected: Option<Revision>,
@@ -247,6 +264,7 @@ impl SiteCommand {
             | Self::DeclareLost { site, .. }
             | Self::Rescue { site, .. }
             | Self::Drain { site, .. }
+            | Self::DrainOffDuty { site, .. }
             | Self::CancelDrain { site, .. }
             | Self::Return { site, .. } => Some(site),
             Self::RevokeToken { .. }

@@ -84,6 +84,7 @@ pub(super) fn write(agent: &Agent, sites: &Fork<Site>) -> v1::Agent {
         work: _,
         load: _,
         phone_taken: _,
+        is_phone_drained: _,
         is_reserved: _,
         stats_row: _,
     } = agent;
@@ -186,20 +187,22 @@ pub(super) fn read(
         work: Vec::new(),
         load: [0; Medium::COUNT],
         phone_taken: false,
+        is_phone_drained: false,
         is_reserved: false,
         stats_row: 0,
     })
 }
 
 pub(super) fn write_session(session: Session, sites: &Fork<Site>) -> v1::Session {
-    let Session { epoch, node, site } = session;
-    v1::Session { epoch: epoch.0, node: node.0, site: sites.get(site).id().to_stored() }
+    crate::codec::session_to_stored(&session, |site| sites.get(site).id())
 }
 
 pub(super) fn read_session(stored: v1::Session, sites: &Table<Site>) -> Result<Session, Rejection> {
-    let v1::Session { epoch, node, site } = stored;
-    let site = sites.find(&site).ok_or_else(|| bad("a session at a site that is not there"))?;
-    Ok(Session { epoch: SessionEpoch(epoch), node: NodeId(node), site })
+    let v1::Session { epoch, node, site, host } = stored;
+    let find =
+        |id: &str| sites.find(id).ok_or_else(|| bad("a session at a site that is not there"));
+    let (site, host) = (find(&site)?, find(host.as_ref().unwrap_or(&site))?);
+    Ok(Session { epoch: SessionEpoch(epoch), node: NodeId(node), site, host })
 }
 
 stored_messages! {

@@ -209,6 +209,7 @@ impl Centre {
             gained: _,
             to_match,
             drains_to_check,
+            drain_blockers: _,
             prune_classes,
             #[cfg(any(debug_assertions, feature = "mutations"))]
                 mutation: _,

@@ -152,7 +152,7 @@ stored_messages! {
 
 stored_messages! {
     Drain {
-        callback, force, deadline_passed, expired;
+        callback, force, deadline_passed, expired, off_duty, finished, has_pbx;
         deadline as deadline_ms => decode_unbounded_time,
         expiry as expiry_ms => decode_unbounded_time,
     }

@@ -13,10 +13,12 @@ use crate::ids::{
     AgentId, ContactId, NodeId, OfferToken, PrincipalId, QueueId, Revision, Seq, SessionEpoch,
     SiteId, SkillId, TeamId,
 };
+use crate::level;
 use crate::metrics::{AgentCounters, Block, OutgoingCounters};
 use crate::queue::Queue;
 use crate::record::{AgentState, digest_not_ready, digest_state};
 use crate::site::Site;
+pub use crate::state::offer_block::{BlockCause, OfferBlock};
 use crate::state::roster::Profiles;
 pub use crate::state::roster::RosterEntry;
 use crate::table::{Entity, Fork, KeyHashes, Slot};
@@ -65,8 +67,26 @@ pub struct Session {
     pub epoch: SessionEpoch,
     /// The node that the agent is connected to.
     pub node: NodeId,
-    /// The site of the node that the agent is connected to, which is where the agent works.
+    /// The site at which the agent works, which site policies, counts and reports use. Below
+    /// feature level 7, and on an island, it is `host`.
     pub site: Slot<Site>,
+    /// The site whose servers carry the session: the node's site, or the site for which the node
+    /// relays it. The session gets offers only while this site's state allows.
+    pub host: Slot<Site>,
+}
+
+impl Session {
+    /// Returns whether the states of the session's sites allow offers of any site's contacts. `site`
+    /// looks up a site.
+    pub fn is_in_service<'a>(self, site: impl Fn(Slot<Site>) -> &'a Site) -> bool {
+        site(self.host).state.takes_offers() && !site(self.site).is_off_duty()
+    }
+
+    /// Returns whether the states of the session's sites let its agent count as on duty at feature
+    /// level `level`.
+    pub(crate) fn is_staffed<'a>(self, site: impl Fn(Slot<Site>) -> &'a Site, level: u32) -> bool {
+        site(self.host).is_staffed(level) && !site(self.site).is_off_duty()
+    }
 }
 
 /// A temporary reassignment of an agent to other queues.
@@ -206,6 +226,9 @@ pub struct Agent {
     pub(crate) load: [u8; Medium::COUNT],
     /// Whether another agent has a call on this agent's phone. Derived from the contacts.
     pub(crate) phone_taken: bool,
+    /// Whether the agent's phone is on the PBX of a site with a drain. Derived from the sites while
+    /// the agent is connected.
+    pub(crate) is_phone_drained: bool,
     /// Whether a campaign has reserved the agent for its ringing lines. Derived from the campaigns.
     pub(crate) is_reserved: bool,
     /// The row of the interval statistics in which this agent's time was last counted. Local to
@@ -255,6 +278,7 @@ impl Agent {
             work: Vec::new(),
             load: [0; Medium::COUNT],
             phone_taken: false,
+            is_phone_drained: false,
             is_reserved: false,
             stats_row: 0,
         }
@@ -341,9 +365,26 @@ impl Agent {
             && self.session_phone.as_deref().is_none_or(|selected| selected.phone.is_none())
     }
 
+    /// Returns whether the agent's phone cannot be rung at all.
+    pub(crate) fn lacks_working_phone(&self) -> bool {
+        self.is_phone_drained || self.is_softphone_missing()
+    }
+
+    /// Returns the phone that the agent selected for the session, if any.
+    pub(crate) fn selected_phone(&self) -> Option<&Phone> {
+        self.session_phone.as_deref()?.phone.as_ref()
+    }
+
+    /// Returns the site of the softphone that the agent selected, if voice links lead there rather
+    /// than to the agent's own site at feature level `level`.
+    pub(crate) fn softphone_site(&self, level: u32) -> Option<&SiteId> {
+        let phone = self.selected_phone().filter(|phone| phone.is_softphone())?;
+        (level >= level::WORK_SITES).then_some(&phone.site)
+    }
+
     /// Returns whether the agent's phone can be rung for another call.
     pub(crate) fn is_phone_available(&self) -> bool {
-        !self.phone_taken && !self.is_softphone_missing()
+        !self.phone_taken && !self.lacks_working_phone()
     }
 
     /// Applies `change` to the agent. If that changes the agent's phone, clears `phone_in_use`,
@@ -378,12 +419,16 @@ impl Agent {
         }
     }
 
-    /// Returns whether the agent has a live session at a site that takes offers.
+    /// Returns whether the agent is on duty through a site that takes offers and, from feature level
+    /// 7, has a working phone or takes other media.
     ///
-    /// Agents at a drained, lost or returning site count neither as available nor towards
-    /// occupancy. Dashboards, plans, the web app and metrics all use this definition.
-    pub(crate) fn is_in_service(&self, sites: &Fork<Site>) -> bool {
-        self.live_session().is_some_and(|session| sites.get(session.site).state.takes_offers())
+    /// Other agents count neither as available nor towards occupancy. Dashboards, plans, the web app
+    /// and metrics all use this definition.
+    pub(crate) fn is_in_service(&self, sites: &Fork<Site>, level: u32) -> bool {
+        let is_equipped = level < level::WORK_SITES
+            || !self.lacks_working_phone()
+            || !self.media_when_ready().without(Medium::Voice).is_empty();
+        is_equipped && self.live_session().is_some_and(|it| it.is_in_service(|at| sites.get(at)))
     }
 
     /// Returns the media in which the agent can take another contact, ignoring site state.
@@ -420,6 +465,12 @@ impl Agent {
     /// Returns the media that the agent takes now or as soon as capacity frees up, ignoring site
     /// state.
     pub(crate) fn media_on_duty(&self) -> Media {
+        let media = self.media_on_duty_with_phone();
+        if self.lacks_working_phone() { media.without(Medium::Voice) } else { media }
+    }
+
+    /// Returns what [`Self::media_on_duty`] would be if the agent's phone worked.
+    pub(crate) fn media_on_duty_with_phone(&self) -> Media {
         // A non-ACD call is transient, and may be a consultation about a customer.
         let passes = |reason: &NotReadyReason| *reason == NotReadyReason::OtherCall;
         let is_ready = match &self.presence {
@@ -429,8 +480,7 @@ impl Agent {
         if !is_ready || !self.pending.as_ref().is_none_or(passes) {
             return Media::NONE;
         }
-        let media = Media(self.media_when_ready().0 & !self.closed_media.0);
-        if self.is_softphone_missing() { media.without(Medium::Voice) } else { media }
+        Media(self.media_when_ready().0 & !self.closed_media.0)
     }
 
     /// Returns the media that the agent takes when ready.
@@ -534,6 +584,7 @@ impl Entity for Agent {
             work: _,
             load: _,
             phone_taken: _,
+            is_phone_drained: _,
             is_reserved: _,
             stats_row: _,
         } = self;
@@ -542,7 +593,7 @@ impl Entity for Agent {
             digest_assignments(out, &m.queues);
             out.str(m.home_site.as_str()).u64(m.until.0);
         });
-        out.option(*session, |out, Session { epoch, node, site }| {
+        out.option(*session, |out, Session { epoch, node, site, host: _ }| {
             out.u64s([epoch.0, node.0, sites.key_hash(site)]);
         });
         match presence {
@@ -603,6 +654,9 @@ impl Entity for Agent {
         }
         if let Some(phone) = left_phone {
             digest_phone(out.u8(248), phone);
+        }
+        if let Some(session) = session.filter(|session| session.host != session.site) {
+            out.u8(247).u64(sites.key_hash(session.host));
         }
     }
 }

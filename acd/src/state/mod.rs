@@ -14,6 +14,7 @@ pub(crate) mod late_event;
 pub(crate) mod lines;
 pub(crate) mod matching;
 pub mod members;
+pub(crate) mod offer_block;
 pub(crate) mod principal;
 pub mod queue;
 pub(crate) mod records;

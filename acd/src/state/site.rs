@@ -34,6 +34,13 @@ pub struct Drain {
     /// Whether the drain's expiry time has passed while the site was too unhealthy to return to
     /// service, and an alarm has been raised.
     pub expired: bool,
+    /// Whether the site's agents are off duty. Otherwise, they work through other sites' servers.
+    pub off_duty: bool,
+    /// Whether the work that the drain waited for has ended. Never set below feature level 7.
+    pub finished: bool,
+    /// Whether the site had a connector when the drain began, so that its agents without a configured
+    /// phone use its PBX. Never set below feature level 7.
+    pub has_pbx: bool,
 }
 
 impl Drain {
@@ -141,11 +148,17 @@ impl Site {
         self.engaged
     }
 
-    /// Returns whether the site was shut down as planned: it was drained and none of its agents has
-    /// a contact. Unlike an unplanned loss, this is not an emergency.
+    /// Returns whether the site was shut down as planned: it has a drain, which waits for no
+    /// contact. Unlike an unplanned loss, this is not an emergency.
     #[doc(alias = "is_shut_down")]
     pub fn is_off_as_planned(&self) -> bool {
-        self.state == SiteState::Lost && self.drain.is_some() && self.engaged == 0
+        self.state == SiteState::Lost
+            && self.drain.is_some_and(|it| it.finished || self.engaged == 0)
+    }
+
+    /// Returns whether a drain has taken the site's agents off duty.
+    pub fn is_off_duty(&self) -> bool {
+        self.drain.is_some_and(|drain| drain.off_duty)
     }
 
     /// Returns whether the site may be serving its own callers in island mode. This holds while the
@@ -170,10 +183,14 @@ impl Site {
         self.state == SiteState::Lost && self.drain.is_none() && level >= level::RELAYS
     }
 
-    /// Returns whether, at feature level `level`, the site's agents can receive offers, at least of
-    /// the site's own contacts.
-    pub(crate) fn takes_offers(&self, level: u32) -> bool {
-        self.state.takes_offers() || (self.is_local_only(level) && !self.silent)
+    /// Returns whether, at feature level `level`, a session on the site's servers can receive offers,
+    /// at least of the site's own contacts. At a lost site, this requires a session relayed by
+    /// another site's node, since the lost site's own nodes lag behind the log.
+    pub(crate) fn serves_session(&self, is_relayed: impl FnOnce() -> bool, level: u32) -> bool {
+        self.state.takes_offers()
+            || self.is_local_only(level)
+                && !self.silent
+                && (self.state != SiteState::Lost || is_relayed())
     }
 
     /// Returns whether, at feature level `level`, the site's agents count as on duty. They still do
@@ -255,10 +272,26 @@ impl Entity for Site {
             });
         }
         out.option(*drain, |out, d| {
-            let Drain { deadline, expiry, callback, force, deadline_passed, expired } = d;
+            let Drain {
+                deadline,
+                expiry,
+                callback,
+                force,
+                deadline_passed,
+                expired,
+                off_duty,
+                finished,
+                has_pbx,
+            } = d;
             out.u64(deadline.0).u64(expiry.0);
             for flag in [callback, force, deadline_passed, expired] {
                 out.u8(u8::from(flag));
+            }
+            if off_duty || finished || has_pbx {
+                out.str("drain")
+                    .u8(u8::from(off_duty))
+                    .u8(u8::from(finished))
+                    .u8(u8::from(has_pbx));
             }
         });
         metrics.digest(out);

@@ -278,7 +278,7 @@ impl CensusSnapshot {
             }
         }
         for agent in self.agents.iter() {
-            let in_service = agent.is_in_service(&self.sites);
+            let in_service = agent.is_in_service(&self.sites, self.rules);
             for assignment in agent.queues() {
                 let slot = queue_slots.get(&assignment.queue);
                 if let Some(Some(queue)) = slot.and_then(|slot| queues.get_mut(*slot)) {

@@ -69,7 +69,7 @@ impl Centre {
         let ready = self.agents.iter().filter(|agent| {
             let serves = agent.queues().iter().any(|a| a.queue == *id);
             let takes_offers =
-                agent.session.is_some_and(|s| self.sites.get(s.site).state.takes_offers());
+                agent.session.is_some_and(|s| s.is_in_service(|site| self.sites.get(site)));
             serves && takes_offers && agent.presence == Presence::Ready && agent.pending.is_none()
         });
         let ready = ready.count() as u64;

@@ -235,6 +235,8 @@ impl Centre {
 fn capacity_rule(agent: &Agent, medium: Medium) -> Option<Rule> {
     if !agent.takes_medium(medium) || medium == Medium::Voice && agent.is_softphone_missing() {
         Some(Rule::MediumNotTaken)
+    } else if medium == Medium::Voice && agent.is_phone_drained {
+        Some(Rule::SiteOutOfService)
     } else if agent.closed_media.contains(medium) {
         Some(Rule::MediumClosed)
     } else {

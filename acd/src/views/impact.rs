@@ -249,7 +249,7 @@ impl Board {
                 continue;
             };
             let is_at_site = session.site == at_site;
-            let takes_offers = agent.is_in_service(&self.sites);
+            let takes_offers = agent.is_in_service(&self.sites, self.rules);
             if is_at_site {
                 agents.add(agent, takes_offers);
             }

@@ -55,6 +55,7 @@ pub(super) fn sentence(by: &str, command: &str, object: &str, count: usize) -> O
         "rebalance reroute" => tr!("console-event-queue-rerouted", object),
         "rebalance restore" => tr!("console-event-routing-restored", object),
         "site cancel-drain" => tr!("console-event-drain-cancelled", object),
+        "site drain --off-duty" => tr!("console-event-site-off-duty", object),
         "site failover --unplanned" => tr!("console-event-site-declared-lost", object),
         "site failover --unplanned --callback" => tr!("console-event-callers-rescued", object),
         "site return" => tr!("console-event-site-returned", object),

@@ -173,7 +173,7 @@ pub(crate) fn operations(
     }));
     for site in &dashboard.sites {
         let Some(drain) = &site.drain else { continue };
-        let (engaged, waiting) = (site.engaged, site.waiting);
+        let (engaged, waiting) = (site.drain_work, site.waiting);
         let is_drained = site.state == "drained";
         all.push(Operation {
             kind: "drain",

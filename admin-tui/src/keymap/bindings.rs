@@ -89,6 +89,7 @@ pub(crate) const BINDINGS: &[KeyBinding] = &[
     ),
     command_binding(&[Char('D')], "sites", "drill", "drill run site-loss --site {one}"),
     command_binding(&[Char('a')], "sites", "add site", "cluster join-token --serve --site _"),
+    command_binding(&[Char('o')], "sites", "off duty", "site drain {one} --off-duty"),
     command_binding(&[Char('c')], "queues", "close", "queue close {one} --until _"),
     command_binding(&[Char('o')], "queues", "reopen", "queue reopen {one}"),
     command_binding(&[Char('u')], "queues", "unserved", UNSERVED_COMMAND),

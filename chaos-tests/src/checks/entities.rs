@@ -120,7 +120,10 @@ pub(crate) enum Presence {
 #[derive(Clone, Debug)]
 pub(crate) struct Session {
     pub(crate) epoch: SessionEpoch,
+    /// Where the agent works.
     pub(crate) site: SiteId,
+    /// The site whose servers carry the session.
+    pub(crate) host: SiteId,
 }
 
 #[derive(Clone, Debug)]

@@ -111,6 +111,7 @@ fn agent_of(tables: Tables<'_>, source: &agent::Agent) -> Agent {
     let session = source.session.map(|session| Session {
         epoch: session.epoch,
         site: tables.site(session.site).id().clone(),
+        host: tables.site(session.host).id().clone(),
     });
     Agent {
         session,

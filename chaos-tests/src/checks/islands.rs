@@ -393,7 +393,10 @@ fn check_island_start(
             && call.waits_as() != Channel::Callback;
         let with = call.stage.engagement();
         // Calls with a remote agent return to the queue.
-        let is_here = with.is_none_or(|with| tables.site(with.site).id() == site);
+        let is_here = with.is_none_or(|with| {
+            let host = tables.agent(with.agent).session.filter(|it| it.site != it.host);
+            tables.site(host.map_or(with.site, |it| it.host)).id() == site
+        });
         if !is_its_own || !is_here || is_closed(&call.id) {
             continue;
         }

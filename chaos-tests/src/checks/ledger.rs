@@ -37,6 +37,8 @@ pub(crate) struct Ledger {
     pub(crate) queues: BTreeMap<QueueId, QueueConfig>,
     closed_queues: BTreeSet<QueueId>,
     pub(crate) sites: BTreeMap<SiteId, SiteState>,
+    /// The draining and drained sites whose agents are off duty.
+    pub(crate) off_duty: BTreeSet<SiteId>,
     pub(crate) settings: Settings,
     /// The specific agents that each contact requested.
     pub(crate) preferred_agents: BTreeMap<ContactId, BTreeSet<AgentId>>,
@@ -182,6 +184,17 @@ impl Ledger {
             Event::Agent { agent, what } => self.fold_agent(agent, what),
             Event::Site { site, state } => {
                 self.sites.insert(site.clone(), *state);
+                if *state != SiteState::Drained {
+                    self.off_duty.remove(site);
+                }
+            }
+            // The workload's desk phones are at the agents' home sites.
+            Event::VersionRaised { to: acd::level::WORK_SITES } => {
+                for agent in self.agents.values_mut() {
+                    if let Some(session) = &mut agent.session {
+                        session.site = agent.config.home_site.clone();
+                    }
+                }
             }
             Event::QueueClosed { queue, .. } => {
                 self.closed_queues.insert(queue.clone());
@@ -195,6 +208,11 @@ impl Ledger {
             }
             Event::Audit(record) if record.refused.is_none() => {
                 config_changes::apply_command(self, &record.command);
+                if let Command::Site(acd::command::SiteCommand::DrainOffDuty { site, .. }) =
+                    &record.command
+                {
+                    self.off_duty.insert(site.clone());
+                }
             }
             _ => {}
         }
@@ -416,8 +434,9 @@ impl Ledger {
         let unreachable_due = self.due_in(self.settings.unreachable_for);
         let Some(agent) = self.agents.get_mut(id) else { return };
         match what {
-            AgentEvent::LoggedIn { epoch, site, .. } => {
-                agent.session = Some(Session { epoch: *epoch, site: site.clone() });
+            AgentEvent::LoggedIn { epoch, site, host, .. } => {
+                let host = host.as_ref().unwrap_or(site).clone();
+                agent.session = Some(Session { epoch: *epoch, site: site.clone(), host });
                 match agent.presence {
                     Presence::Offline => {
                         agent.closed_media = Media::NONE;

@@ -83,13 +83,14 @@ fn random_commands<T: Transport>(client: &mut Client<T>) -> Vec<Command> {
         }
         36..48 => {
             let (deadline, expiry) = (Millis(1_200), Millis(client.rng.between(1_000, 4_000)));
-            let drain = SiteCommand::Drain {
-                site: site.clone(),
-                deadline,
-                expiry,
-                callback: client.rng.percent(40),
-                force: client.rng.percent(15),
-                expected,
+            let (callback, force) = (client.rng.percent(40), client.rng.percent(15));
+            let drain = match (site.clone(), expiry.0 % 3) {
+                (site, 0) => {
+                    SiteCommand::DrainOffDuty { site, deadline, expiry, callback, force, expected }
+                }
+                (site, _) => {
+                    SiteCommand::Drain { site, deadline, expiry, callback, force, expected }
+                }
             };
             let mut all = vec![drain.into()];
             if client.rng.percent(70) {

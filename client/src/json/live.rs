@@ -112,8 +112,33 @@ pub struct Agent {
     pub home_site: String,
     /// Site where the agent is currently working; null if none.
     pub site: Option<String>,
+    /// Site whose servers carry the agent's session. Omitted if it is `site`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub host: Option<String>,
     /// The agent's teams.
     pub teams: Vec<String>,
+    /// What keeps offers from the agent, apart from presence and workload. Omitted if nothing does.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub offer_block: Option<OfferBlock>,
+}
+
+/// A condition that keeps offers from a logged-in agent.
+#[derive(Clone, Debug, Serialize, JsonSchema)]
+#[schemars(inline)]
+pub struct OfferBlock {
+    /// `off-duty`, `maintenance`, `site-down`, `site-returning`, `no-queues`, `no-capacity`,
+    /// `missed-offers`, `phone-drained` or `no-softphone`. Later releases may add causes.
+    pub cause: String,
+    /// The site that the cause concerns; null if none.
+    pub site: Option<String>,
+    /// Whether the agent gets no offers at all, rather than no calls or only the contacts of `site`.
+    pub total: bool,
+}
+
+impl From<api::OfferBlock> for OfferBlock {
+    fn from(api::OfferBlock { cause, site, total }: api::OfferBlock) -> Self {
+        Self { cause, site, total }
+    }
 }
 
 impl From<&api::AgentStatus> for Agent {
@@ -123,7 +148,9 @@ impl From<&api::AgentStatus> for Agent {
             name: config.map(|config| config.name.clone()).unwrap_or_default(),
             home_site: config.map(|config| config.home_site.clone()).unwrap_or_default(),
             site: agent.session.as_ref().map(|session| session.site.clone()),
+            host: agent.session.as_ref().and_then(|session| session.host.clone()),
             teams: agent.teams.clone(),
+            offer_block: agent.offer_block.clone().map(Into::into),
         }
     }
 }

@@ -8,7 +8,7 @@
 //! ```
 //!
 //! Each new session starts with the agent's full state. Requests that the previous session left
-//! unanswered are resent.
+//! unanswered are resent. A session at a drained site moves to a site in service.
 
 use std::collections::VecDeque;
 use std::time::Duration;
@@ -172,6 +172,12 @@ pub struct Desktop {
     outbox: Outbox<Request>,
     updates: VecDeque<DesktopUpdate>,
     sections: watch::Sender<Sections>,
+    /// The sites to which the session should move, because its node's site is drained.
+    move_targets: Vec<String>,
+    /// How long the session stays at a drained site, or `None` if it must not move.
+    drain_delay: Option<Duration>,
+    /// When `move_targets` or `drain_delay` last changed.
+    drain_noted_at: Instant,
 }
 
 impl Desktop {
@@ -193,6 +199,9 @@ impl Desktop {
             outbox: Outbox::new(request_timeout, IN_FLIGHT_MAX, PENDING_MAX),
             updates: VecDeque::new(),
             sections: watch::Sender::default(),
+            move_targets: Vec::new(),
+            drain_delay: Some(Duration::ZERO),
+            drain_noted_at: Instant::now(),
         }
     }
 
@@ -209,6 +218,14 @@ impl Desktop {
     /// each idle session probes its own node.
     pub fn with_placement(self, placement: watch::Receiver<Placement>) -> Self {
         Self { placement: PlacementFeed::new(placement), ..self }
+    }
+
+    /// Sets how long the session stays at a drained site before it moves to a site in service, with
+    /// its contacts. `None` keeps it there, without offers. The default is no delay.
+    pub fn set_drain_delay(&mut self, delay: Option<Duration>) {
+        if std::mem::replace(&mut self.drain_delay, delay) != delay {
+            self.drain_noted_at = Instant::now();
+        }
     }
 
     /// Subscribes to the session's sections, which are updated while [`next`](Self::next) is polled.
@@ -292,6 +309,7 @@ impl Desktop {
                 continue;
             }
             let may_open = self.open_session(now).or_else(|| self.follow_placement_advice(now));
+            let may_open = may_open.into_iter().chain(self.leave_drained_site(now)).min();
             self.send(now);
             let silent_at = self.response_deadline();
             let wake = self.outbox.next_due().into_iter().chain(may_open).chain(silent_at).min();
@@ -384,6 +402,41 @@ impl Desktop {
         None
     }
 
+    /// Starts moving the session if its site is drained. Returns the retry time if it is too early.
+    fn leave_drained_site(&mut self, now: Instant) -> Option<Instant> {
+        // The takeover would fence requests in flight.
+        let is_idle = self.opening.is_none() && self.outbox.len() == 0;
+        let session = self.session.as_ref().filter(|_| is_idle && !self.move_targets.is_empty())?;
+        // Agents spread over the other sites.
+        let offset = self.agent.bytes().map(usize::from).sum::<usize>();
+        let (endpoint, state) = (self.endpoints.iter().enumerate())
+            .filter(|(_, state)| !state.is_stalled())
+            .filter_map(|(index, state)| {
+                let rank = self.move_targets.iter().position(|site| *site == state.node.site)?;
+                Some(((state.failures, (rank + offset) % self.move_targets.len()), (index, state)))
+            })
+            .min_by_key(|(order, _)| *order)?
+            .1;
+        let due = (self.drain_noted_at + self.drain_delay?)
+            .max(state.not_before)
+            .max(session.opened_at + SESSION_MOVE_DELAY);
+        if now < due {
+            return Some(due);
+        }
+        self.open(endpoint, true);
+        None
+    }
+
+    /// Reads the sites to which the node advises the session to move.
+    fn note_move_targets(&mut self) {
+        let section = self.sections.borrow().get::<api::Availability>();
+        let targets = section.unwrap_or_default().move_to;
+        if self.move_targets.is_empty() {
+            self.drain_noted_at = Instant::now();
+        }
+        self.move_targets = targets;
+    }
+
     fn open(&mut self, endpoint: usize, is_advised: bool) {
         let channel = self.endpoints[endpoint].node.channel.clone();
         let open = Request::Open(Open { agent: self.agent.clone() });
@@ -472,9 +525,10 @@ impl Desktop {
     }
 
     /// Replaces the sections with those of a full state.
-    fn reset_sections(&self, all: &Opened) {
+    fn reset_sections(&mut self, all: &Opened) {
         let new: Sections = all.sections.iter().cloned().collect();
         self.sections.send_if_modified(|sections| std::mem::replace(sections, new) != *sections);
+        self.note_move_targets();
     }
 
     /// Drops a broken session so that a new one is opened.
@@ -556,7 +610,8 @@ impl Desktop {
                 DesktopUpdate::Opened { index, endpoint, all }
             }
             Some(Event::Section(section)) => {
-                return self.sections.send_modify(|sections| sections.insert(section));
+                self.sections.send_modify(|sections| sections.insert(section));
+                return self.note_move_targets();
             }
             Some(Event::Changed(item)) => DesktopUpdate::Changed { index, item },
             Some(Event::Gone(gone)) => DesktopUpdate::Gone { index, gone },

@@ -163,6 +163,16 @@ impl FakeNode {
         }
     }
 
+    /// Tells all desktop sessions that this node's site is drained, and that `site` is in service.
+    pub fn advise_move_to(&self, site: &str) {
+        let section = api::Availability { move_to: vec![site.to_owned()], ..Default::default() };
+        for session in &self.state().sessions {
+            let (name, value) = ("availability".into(), prost::Message::encode_to_vec(&section));
+            let event = Shown::Section(api::desktop_event::Section { name, value: value.into() });
+            session.try_send(Ok(api::DesktopEvent { index: 1, event: Some(event) })).expect("room");
+        }
+    }
+
     /// Ends all desktop sessions.
     pub fn end_sessions(&self, reason: Why) {
         for session in self.state().sessions.drain(..) {

@@ -157,7 +157,7 @@ fn agent(dashboard: &acd::board::Board, row: AgentRow<'_>) -> api::AgentStatus {
         presence: Some(presence_to_stored(&agent.presence)),
         pending: agent.pending.as_ref().map(not_ready_reason_to_stored),
         session: session
-            .map(|session| session_to_stored(session, dashboard.site(session.site).id())),
+            .map(|session| session_to_stored(session, |site| dashboard.site(site).id())),
         moved: agent.moved.as_deref().map(temporary_move_to_stored),
         work: work.collect(),
         metrics: Some(stored::AgentMetrics::default()),

@@ -35,8 +35,20 @@ pub struct ClusterView {
     pub down: BTreeSet<String>,
     /// Sites that are out of service. `None` if the reporting node is partitioned.
     pub outages: Option<Outages>,
+    /// The sites' fitness for agents' sessions.
+    pub service: SiteService,
     /// The IANA name of the centre's time zone. Empty if the centre has none.
     pub time_zone: String,
+}
+
+/// Where agents' sessions should and should not be. Empty below feature level 7, at which a session's
+/// site decides where its agent works.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct SiteService {
+    /// The sites in service.
+    pub active: BTreeSet<String>,
+    /// The sites with a drain.
+    pub drained: BTreeSet<String>,
 }
 
 /// The sites that are out of service because of an unplanned outage, by site id.
@@ -102,6 +114,14 @@ pub async fn query_cluster(client: &Client) -> Result<ClusterView, ClientError> 
     let has_quorum = is_current(&answer);
     let api::ClusterStatus { nodes, sites, version: feature_level, time_zone, .. } =
         answer.cluster.unwrap_or_default();
+    let mut service = SiteService::default();
+    for site in sites.iter().filter(|_| feature_level >= acd::level::WORK_SITES) {
+        if site.drain.is_some() {
+            service.drained.insert(site.id.clone());
+        } else if matches!(site.state.and_then(|state| state.state), Some(State::Active(_))) {
+            service.active.insert(site.id.clone());
+        }
+    }
     let outage = |site: api::SiteStatus| match site.state?.state? {
         State::Lost(_) => Some((site.id, Outage::Lost)),
         State::Returning(_) => Some((site.id, Outage::Returning)),
@@ -119,6 +139,7 @@ pub async fn query_cluster(client: &Client) -> Result<ClusterView, ClientError> 
         feature_level,
         down,
         outages: has_quorum.then_some(outages),
+        service,
         time_zone,
     })
 }

@@ -189,6 +189,8 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
                 recent: ServiceCounts::of(&recent.queue_counters(lately.queue)),
                 channel_waits: lately.channel_waits,
                 is_unserved: lately.unserved > 0,
+                has_blocked_agents: lately.unserved > 0
+                    && board.has_blocked_agents(lately.queue.id()),
                 is_alarm_active: false,
             });
             let queues: Vec<_> = queues.collect();

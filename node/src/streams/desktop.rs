@@ -140,6 +140,7 @@ impl<RT: AsyncRuntime> OpeningSession<RT> {
             agent,
             guard,
             pending_logout: None,
+            pending_phone: None,
             final_message: None,
             has_ended: false,
         })
@@ -154,6 +155,8 @@ struct Session<RT: AsyncRuntime> {
     guard: SessionGuard,
     /// The sequence number of the pending logout request, if any.
     pending_logout: Option<u64>,
+    /// The sequence number of the latest request to select a phone.
+    pending_phone: Option<u64>,
     /// The session's final message, held back until the response to the logout has been sent.
     final_message: Option<DesktopEvent>,
     has_ended: bool,
@@ -175,6 +178,10 @@ impl<RT: AsyncRuntime> Session<RT> {
                     Err(status) => return self.fail(status),
                 },
                 StreamEvent::Response { number, tag, answer, already_closed } => {
+                    if self.pending_phone == Some(number) {
+                        // The task ends by itself, so its handle is not needed.
+                        drop(RT::spawn(self.guard.refresh_sections_at(index_of(&answer))));
+                    }
                     if self.pending_logout == Some(number) {
                         self.pending_logout = None;
                         if let Answer::Committed { index, .. } = answer {
@@ -234,6 +241,7 @@ impl<RT: AsyncRuntime> Session<RT> {
         let (agent, epoch) = (self.agent.as_str().to_owned(), self.guard.epoch().0);
         let presence = |command| Command::Agent(StoredAgentCommand { command: Some(command) });
         let leaves = matches!(request, Some(Asked::LogOut(_)));
+        let selects_phone = matches!(request, Some(Asked::UsePhone(_)));
         let (session, command) = match request {
             Some(Asked::Ready(_)) => {
                 (None, presence(stored::Command::Ready(stored::Ready { agent, epoch })))
@@ -274,6 +282,7 @@ impl<RT: AsyncRuntime> Session<RT> {
         let submission = submission(self.caller.as_str(), session, command);
         match self.stream_loop.submit(tag, &submission) {
             Ok(number) if leaves => self.pending_logout = Some(number),
+            Ok(number) if selects_phone => self.pending_phone = Some(number),
             Ok(_) => {}
             Err(refused) => return Ok(Some(response_event(tag, refused, false))),
         }

@@ -23,6 +23,7 @@
 //! Each stream has a bounded outbox. A client that lets it fill up is disconnected.
 
 mod admission;
+mod availability;
 mod connected;
 mod desktop;
 mod desktop_view;
@@ -48,6 +49,7 @@ use tokio::sync::watch;
 use tonic::{Code, Request, Status};
 
 use self::admission::{ATTACH_RATE, Admission, LOGIN_RATE};
+pub(crate) use self::availability::{AVAILABILITY, offer_block_to_wire};
 use self::connected::Connections;
 use self::desktop::DesktopService;
 use self::ingress::IngressService;

@@ -59,6 +59,9 @@ const EXPECTED_ROLES: &str = "
     GET    /v1/admin/nodes                 viewer supervisor operator admin gateway
     POST   /v1/admin/join-tokens
     POST   /v1/admin/sites/{site}/rescue
+    GET    /v1/admin/sites/{site}/drain-plan   viewer supervisor operator admin gateway
+    POST   /v1/admin/sites/{site}/drain
+    POST   /v1/admin/sites/{site}/return
     GET    /v1/admin/setup                 viewer supervisor operator admin
     POST   /v1/config/import
     GET    /v1/contacts                    viewer supervisor operator admin gateway
@@ -165,6 +168,8 @@ const EXPECTED_ROLES: &str = "
     POST   /v1/admin/accounts/{principal}/unbind
     POST   /v1/admin/accounts/{principal}/keys
     POST   /v1/admin/accounts/{principal}/revoke-key
+    POST   /v1/admin/accounts/{principal}/ssh-keys
+    POST   /v1/admin/accounts/{principal}/revoke-ssh-key
     POST   /v1/admin/wallboard-keys
     POST   /v1/admin/webhooks/{webhook}
     POST   /v1/admin/webhooks/{webhook}/remove

@@ -7,12 +7,21 @@ status-queue-closed = Closed
 
 status-agent-on-contact = On contact
 status-agent-wrap-up = Wrap-up
+status-block-off-duty = Site off duty
+status-block-maintenance = On drained servers
+status-block-site-down = Site unreachable
+status-block-site-returning = Site returning
+status-block-no-queues = In no queue
+status-block-no-capacity = No channels
+status-block-missed-offers = Channels paused
+status-block-phone-drained = No calls: PBX drained
+status-block-no-softphone = No calls: no softphone
 status-agent-available = Available
 status-agent-break = Break
 status-agent-not-ready = Not ready
 status-agent-missed = Missed (RONA)
 status-agent-unreachable = Unreachable
-status-agent-out-of-service = Site out of service
+status-agent-out-of-service = Cannot get offers
 status-agent-offline = Offline
 
 status-activity-talking = On call

@@ -7,12 +7,21 @@ status-queue-closed = Закрыта
 
 status-agent-on-contact = В обработке
 status-agent-wrap-up = Постобработка
+status-block-off-duty = Площадка снята со смены
+status-block-maintenance = На выведенных серверах
+status-block-site-down = Площадка недоступна
+status-block-site-returning = Площадка возвращается
+status-block-no-queues = Нет очередей
+status-block-no-capacity = Нет каналов
+status-block-missed-offers = Каналы приостановлены
+status-block-phone-drained = Без вызовов: АТС выведена
+status-block-no-softphone = Без вызовов: нет софтфона
 status-agent-available = Доступен
 status-agent-break = Перерыв
 status-agent-not-ready = Не готов
 status-agent-missed = Пропустил (RONA)
 status-agent-unreachable = Нет связи
-status-agent-out-of-service = Площадка не работает
+status-agent-out-of-service = Обращения не поступают
 status-agent-offline = Офлайн
 
 status-activity-talking = Разговор

@@ -7,12 +7,21 @@ status-queue-closed = Закрито
 
 status-agent-on-contact = В обробці
 status-agent-wrap-up = Постобробка
+status-block-off-duty = Майданчик знято зі зміни
+status-block-maintenance = На виведених серверах
+status-block-site-down = Майданчик недоступний
+status-block-site-returning = Майданчик повертається
+status-block-no-queues = Немає черг
+status-block-no-capacity = Немає каналів
+status-block-missed-offers = Канали призупинено
+status-block-phone-drained = Без викликів: АТС виведено
+status-block-no-softphone = Без викликів: немає софтфона
 status-agent-available = Доступний
 status-agent-break = Перерва
 status-agent-not-ready = Не готовий
 status-agent-missed = Пропустив (RONA)
 status-agent-unreachable = Немає зв’язку
-status-agent-out-of-service = Майданчик не працює
+status-agent-out-of-service = Звернення не надходять
 status-agent-offline = Офлайн
 
 status-activity-talking = Розмова

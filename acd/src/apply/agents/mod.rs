@@ -5,3 +5,4 @@ mod roster;
 mod sessions;
 mod softphones;
 mod states;
+mod work_sites;

@@ -37,6 +37,9 @@ impl Centre {
         check_revision(id.as_str(), expected, Some(self.agents.get(slot).revision))?;
         let phone = phone.map(|phone| self.find_phone_for(id.as_str(), phone)).transpose()?;
         self.change_phone(slot, |agent| agent.phone = phone.map(Box::new));
+        if self.supports_level(level::WORK_SITES) {
+            self.reclassify(slot);
+        }
         let agent = self.agents.get_mut(slot);
         agent.revision.0 += 1;
         let revision = agent.revision;
@@ -77,7 +80,9 @@ impl Centre {
         let session_phone =
             is_special.then(|| Box::new(SessionPhone { phone, alone: phone_only, lacks_desktop }));
         self.change_phone(slot, |agent| agent.session_phone = session_phone);
-        if before != equipment(self.agents.get(slot)) {
+        if self.supports_level(level::WORK_SITES) {
+            self.update_work_site(slot);
+        } else if before != equipment(self.agents.get(slot)) {
             self.touch(slot);
         }
         if let Some(softphone) = softphone {

@@ -46,7 +46,7 @@ impl Centre {
             Some(slot) => {
                 check_revision(id, expected, Some(self.agents.get(slot).revision))?;
                 self.agents.get_mut(slot).set_config(config, &mut self.profiles);
-                self.reclassify(slot);
+                self.update_work_site(slot);
                 Ok(slot)
             }
             None => {
@@ -142,7 +142,7 @@ impl Centre {
         }
         let revision = agent.revision;
         self.emit_agent_event(slot, AgentEvent::Moved { until });
-        self.reclassify(slot);
+        self.update_work_site(slot);
         self.emit_revised(ObjectKind::Agent, id.as_str(), revision)
     }
 
@@ -165,8 +165,8 @@ impl Centre {
         agent.revision.0 += 1;
         let (id, revision) = (agent.id().clone(), agent.revision);
         self.emit_agent_event(slot, AgentEvent::MoveEnded);
+        self.update_work_site(slot);
         self.emit_revision(ObjectKind::Agent, id.as_str(), revision);
-        self.reclassify(slot);
     }
 
     /// Reassigns an agent from deleted queue `from` to its successor `to`. An agent who served both

@@ -122,15 +122,16 @@ impl Centre {
         self.check_owner(principal, id.as_str())?;
         let slot = self.find_agent(id)?;
         self.check_agent_active(id)?;
-        let site = match self.relayed_site(principal, self.agents.get(slot), node) {
+        let host = match self.relayed_site(principal, self.agents.get(slot), node) {
             Some(site) => site,
             None => self.find_host_site(node)?,
         };
+        let site = self.work_site(slot, host);
         let epoch = SessionEpoch(self.next_seq().0);
         self.account_time(slot);
         let site_id = self.sites.get(site).id().clone();
         let instead_of = self.agents.get(slot).session.map(|s| s.epoch);
-        self.change_phone(slot, |agent| agent.session = Some(Session { epoch, node, site }));
+        self.change_phone(slot, |agent| agent.session = Some(Session { epoch, node, site, host }));
         let is_by_connector = self.site_of_connector(principal).is_some();
         let agent = self.agents.get_mut(slot);
         if let Some(selected) = &mut agent.session_phone {
@@ -149,7 +150,8 @@ impl Centre {
             }
             Presence::Ready | Presence::NotReady(_) => (false, false),
         };
-        let event = AgentEvent::LoggedIn { epoch, node, site: site_id, instead_of };
+        let host = (host != site).then(|| self.sites.get(host).id().clone());
+        let event = AgentEvent::LoggedIn { epoch, node, site: site_id, host, instead_of };
         self.emit_agent_event(slot, event);
         if was_out {
             let presence = match &self.agents.get(slot).presence {
@@ -317,8 +319,9 @@ impl Centre {
             // Closing a contact also closes its consultations.
             let Some(found) = self.contacts.try_get(contact) else { continue };
             match found.stage {
+                Stage::Accepted { with, .. } if self.outlasts_session(found, with) => {}
                 Stage::Accepted { with, .. } if found.is_outgoing() => {
-                    self.close_failed_outbound(contact, with, None);
+                    self.give_up_outbound(contact, with);
                 }
                 // The call may already be connected. The ingress reports the outcome before the
                 // deadline.
@@ -344,7 +347,7 @@ impl Centre {
         let mut agents: Vec<Slot<Agent>> = self.agents.slots().collect();
         agents.retain(|slot| {
             let agent = self.agents.get(*slot);
-            agent.live_session().is_none() && agent.session.is_some_and(|s| s.site == site)
+            agent.live_session().is_none() && agent.session.is_some_and(|s| s.host == site)
         });
         agents.sort_unstable_by_key(|slot| self.agents.get(*slot).seq);
         for agent in agents {
@@ -358,7 +361,7 @@ impl Centre {
         let agent = self.agents.get(slot);
         let is_site_lost = agent
             .session
-            .is_some_and(|session| self.sites.get(session.site).state == SiteState::Lost);
+            .is_some_and(|session| self.sites.get(session.host).state == SiteState::Lost);
         self.supports_level(level::AGENT_PHONES)
             && agent.effective_phone().is_some()
             && !is_site_lost

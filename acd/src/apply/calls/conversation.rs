@@ -117,7 +117,7 @@ impl Centre {
             WorkCommand::Hold { .. } => self.hold(slot),
             WorkCommand::Retrieve { .. } => self.retrieve(slot),
             WorkCommand::End { .. } if self.is_dialling_out(slot) => {
-                self.close_failed_outbound(slot, engagement, None);
+                self.give_up_outbound(slot, engagement);
                 Ok(Reply::Done)
             }
             WorkCommand::End { .. } => {
@@ -263,6 +263,11 @@ impl Centre {
             match (command, past.end) {
                 (WorkCommand::Decline { .. }, OfferEnd::Declined)
                 | (WorkCommand::Transfer { .. }, OfferEnd::Transferred) => return Ok(Reply::Done),
+                (WorkCommand::End { .. }, OfferEnd::IngressLost)
+                    if self.supports_level(level::LATE_CALL_RESULTS) && contact.is_outgoing() =>
+                {
+                    return Ok(Reply::Done);
+                }
                 // The agent has left a conference.
                 (WorkCommand::End { .. }, OfferEnd::Transferred)
                     if self.supports_level(level::CALL_CONTROL) =>
@@ -522,7 +527,8 @@ impl Centre {
         cause: Option<BridgeFailure>,
     ) {
         let (unanswered, site) = (self.missed_offer(slot), self.contacts.get(slot).site);
-        let cause = self.classify_phone_failure(engagement.agent, engagement.site, cause);
+        let agent_site = self.link_site(self.agents.get(engagement.agent), engagement.site);
+        let cause = self.classify_phone_failure(engagement.agent, agent_site, cause);
         let is_still_offered = self.end_single_offer(slot, engagement, end);
         self.suspend_agent_offers(engagement.agent, unanswered, cause);
         if !is_still_offered {
@@ -530,7 +536,7 @@ impl Centre {
         }
         if cause == Some(BridgeFailure::AgentSiteUnreachable) {
             // Re-evaluates all waiting contacts, including this one.
-            self.mark_link_down(site, engagement.site);
+            self.mark_link_down(site, agent_site);
         }
     }
 

@@ -119,12 +119,19 @@ impl Centre {
         slot: Slot<Agent>,
     ) -> Result<Slot<crate::site::Site>, Rejection> {
         let agent = self.agents.get(slot);
-        let works_at = self.agents.get(slot).live_session().map(|session| session.site);
-        let Some(works_at) = works_at else {
+        let Some(session) = agent.live_session() else {
             return Err(Rejection::StaleSession { agent: agent.id().as_str().into() });
         };
-        let site = self.sites.get(works_at);
-        if site.state.is_out() {
+        let (works_at, host) = (session.site, self.sites.get(session.host));
+        let pbx = || match agent.effective_phone() {
+            Some(phone) => self.site(&phone.site),
+            None => Some(self.sites.get(works_at)),
+        };
+        let out_of_service = Some(self.sites.get(works_at))
+            .filter(|site| site.is_off_duty())
+            .or(Some(host).filter(|site| site.state.is_out()))
+            .or_else(|| agent.is_phone_drained.then(pbx).flatten());
+        if let Some(site) = out_of_service {
             let (site, state) = (site.id().as_str().into(), site.state.word());
             return Err(Rejection::WrongSiteState { site, state });
         }

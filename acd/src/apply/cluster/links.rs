@@ -85,14 +85,14 @@ impl Centre {
     /// voice link between their sites has failed, or if the agent's site is lost or returning to
     /// service and the contact is at another site.
     pub(crate) fn can_reach(&self, contact: &Contact, agent: &Agent) -> bool {
-        let remote = agent.session.map(|session| session.site).filter(|site| *site != contact.site);
+        let remote = agent.session.map(|session| session.host).filter(|site| *site != contact.site);
         if remote.is_some_and(|site| self.sites.get(site).is_local_only(self.feature_level)) {
             return false;
         }
         let failed_links =
             self.sites.get(contact.site).failed_links(contact.channel, self.feature_level);
-        let site = agent.session.map(|session| self.sites.get(session.site).id());
-        failed_links.is_empty() || !failed_links.iter().any(|link| Some(&link.site) == site)
+        let site = || agent.session.map(|it| self.sites.get(self.link_site(agent, it.site)).id());
+        !failed_links.iter().any(|link| Some(&link.site) == site())
     }
 
     /// Recomputes which agents are eligible for each waiting contact whose media is at `site`,

@@ -119,6 +119,9 @@ impl Centre {
         if to == level::DEFAULT_RESCUE {
             self.apply_continuity_defaults();
         }
+        if to == level::WORK_SITES {
+            self.update_work_sites();
+        }
         if to == level::PHONE_ACCESS {
             self.log_out_revoked_agents();
         }

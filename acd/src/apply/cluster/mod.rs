@@ -1,6 +1,7 @@
 //! Log time, membership, site states and recovery.
 
 mod continuity_defaults;
+mod drains;
 pub(crate) mod joining;
 mod links;
 mod log;

@@ -22,7 +22,7 @@ impl Centre {
     pub(crate) fn reclassify_site(&mut self, site: Slot<Site>) {
         let agents = &self.agents;
         let at_site = agents.slots().filter(|agent| {
-            agents.get(*agent).live_session().is_some_and(|session| session.site == site)
+            agents.get(*agent).live_session().is_some_and(|session| session.host == site)
         });
         self.touched.extend(at_site.map(|agent| (agent, true)));
 

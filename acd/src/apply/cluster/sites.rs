@@ -34,6 +34,7 @@ impl Centre {
         principal: &PrincipalId,
         command: SiteCommand,
     ) -> Outcome {
+        let off_duty = matches!(command, SiteCommand::DrainOffDuty { .. });
         match command {
             SiteCommand::Put { config, expected } => self.put_site(0, config.into(), expected),
             SiteCommand::Delete { site, expected } => self.delete_site(&site, expected),
@@ -91,7 +92,8 @@ impl Centre {
                 self.declare_lost(&site, expected, false)
             }
             SiteCommand::Rescue { site, expected } => self.declare_lost(&site, expected, true),
-            SiteCommand::Drain { site, deadline, expiry, callback, force, expected } => {
+            SiteCommand::Drain { site, deadline, expiry, callback, force, expected }
+            | SiteCommand::DrainOffDuty { site, deadline, expiry, callback, force, expected } => {
                 crate::config::queue::check_timeout(deadline)?;
                 crate::config::queue::check_timeout(expiry)?;
                 let slot = self.check_site_change(&site, expected, |state| {
@@ -104,14 +106,18 @@ impl Centre {
                     // The site may already be partitioned and never see the drain.
                     at.island_until = at.island_until.max(Some(now));
                 }
-                at.drain = Some(Drain {
+                let drain = Drain {
                     deadline: now.plus(deadline),
                     expiry: now.plus(expiry),
                     callback,
                     force,
                     deadline_passed: false,
                     expired: false,
-                });
+                    off_duty,
+                    finished: false,
+                    has_pbx: self.supports_level(level::WORK_SITES) && self.has_pbx(&site),
+                };
+                self.set_drain(slot, Some(drain));
                 self.enter_site_state(slot, SiteState::Draining);
                 self.drains_to_check.push(slot);
                 Ok(self.bump_site_revision(slot))
@@ -133,7 +139,7 @@ impl Centre {
                         SiteState::Returning { .. } | SiteState::Drained | SiteState::Draining
                     )
                 })?;
-                self.sites.get_mut(slot).drain = None;
+                self.set_drain(slot, None);
                 self.enter_site_state(slot, SiteState::Active);
                 Ok(self.bump_site_revision(slot))
             }
@@ -283,7 +289,7 @@ impl Centre {
         }
         let agents = &self.agents;
         let site_agents = agents.slots().filter(|agent| {
-            agents.get(*agent).live_session().is_some_and(|session| session.site == slot)
+            agents.get(*agent).live_session().is_some_and(|session| session.host == slot)
         });
         self.touched.extend(site_agents.map(|agent| (agent, false)));
         if !before.is_out() && state.is_out() {
@@ -335,7 +341,7 @@ impl Centre {
         site.silent = false; // `CaughtUp` reports its return.
         self.enter_site_state(slot, SiteState::Lost);
         self.prepare_rescue(slot);
-        self.mark_sessions_lost(|agent| agent.live_session().is_some_and(|s| s.site == slot));
+        self.mark_sessions_lost(|agent| agent.live_session().is_some_and(|s| s.host == slot));
         self.on_phones_lost(slot);
         self.keep_chats_of_lost_site(slot);
         let nodes: Vec<NodeId> =
@@ -413,7 +419,7 @@ impl Centre {
     }
 
     fn lift_drain(&mut self, slot: Slot<Site>) {
-        self.sites.get_mut(slot).drain = None;
+        self.set_drain(slot, None);
         if site_is_draining(self.sites.get(slot).state) {
             self.enter_site_state(slot, SiteState::Active);
         } else if self.sites.get(slot).can_be_relayed(self.feature_level) {
@@ -424,7 +430,7 @@ impl Centre {
     /// Handles the work that remains at a draining site when the drain's deadline is reached. Runs
     /// once per drain.
     ///
-    /// Contacts that are on offer to the site's agents are requeued. If `drain.callback` is set,
+    /// Contacts that are on offer and that the drain covers are requeued. If `drain.callback` is set,
     /// contacts waiting at the site become callbacks. If `drain.force` is set, conversations are
     /// disconnected, except that those from an inbox are requeued.
     fn on_drain_deadline(&mut self, site: Slot<Site>, drain: Drain) {
@@ -433,8 +439,9 @@ impl Centre {
         let mut contacts: Vec<Slot<Contact>> = self.contacts.slots().collect();
         contacts.retain(|slot| {
             let contact = self.contacts.get(*slot);
-            let with_agent_there = contact.stage.engagement().is_some_and(|w| w.site == site);
-            with_agent_there || (contact.site == site && contact.stage.is_waiting())
+            let with = contact.stage.engagement();
+            with.is_some_and(|with| self.drain_covers(site, contact, with))
+                || (contact.site == site && contact.stage.is_waiting())
         });
         contacts.sort_unstable_by_key(|slot| self.contacts.get(*slot).seq);
         let (mut live, mut waiting) = (0, 0);

@@ -226,7 +226,7 @@ impl Centre {
             a.config.home_site == *id
                 || a.home_site() == id
                 || a.phones().chain(a.left_phone.as_deref()).any(|phone| phone.site == *id)
-                || a.session.is_some_and(|s| s.site == slot)
+                || a.session.is_some_and(|s| s.site == slot || s.host == slot)
         });
         let agents = agents.map(|a| alloc::format!("agent {}", a.id()));
         let principals = self.principals.iter().filter(|p| p.site.as_ref() == Some(id));

@@ -359,7 +359,8 @@ impl Centre {
         contacts.sort_unstable_by_key(|slot| self.contacts.get(*slot).place());
         for slot in contacts {
             if self.may_have_dialled_rescue(slot) {
-                self.close_before_answer(slot, Ending::Unreached, OfferEnd::IngressLost);
+                let outcome = self.unreported_rescue_outcome(slot);
+                self.close_before_answer(slot, outcome, OfferEnd::IngressLost);
                 continue;
             }
             let contact = self.contacts.get(slot);
@@ -518,13 +519,13 @@ impl Centre {
             self.clear_callback_reservation(slot);
         }
         if let Some(agent) = self.agents.find(agent.as_str()) {
-            let session = self.agents.get(agent).session;
-            let failure = session.map_or(failure, |session| {
-                self.classify_phone_failure(agent, session.site, failure)
-            });
+            let found = self.agents.get(agent);
+            let agent_site = found.session.map(|session| self.link_site(found, session.site));
+            let failure =
+                agent_site.map_or(failure, |at| self.classify_phone_failure(agent, at, failure));
             self.suspend_agent_offers(agent, unanswered, failure);
-            if let (Some(BridgeFailure::AgentSiteUnreachable), Some(session)) = (failure, session) {
-                self.mark_link_down(site, session.site);
+            if let (Some(BridgeFailure::AgentSiteUnreachable), Some(at)) = (failure, agent_site) {
+                self.mark_link_down(site, at);
             }
         }
         if !is_called {

@@ -5,7 +5,7 @@
 //!
 //! An outage must not eject callers, so agents whose state is unknown count as on duty: unreachable
 //! agents who were ready, the agents of a site that was lost without a drain, and, in island mode,
-//! all agents.
+//! all agents. So do agents whose sessions are leaving a draining site.
 
 use crate::agent::{Agent, Presence};
 use crate::apply::contacts::admission::Admission;
@@ -55,8 +55,27 @@ impl Centre {
         });
         is_staffed
             || self.agents.iter().any(|agent| {
-                self.is_cut_off(agent) && agent.media_when_ready().contains(medium) && serves(agent)
+                let is_expected = self.is_cut_off(agent)
+                    && agent.media_when_ready().contains(medium)
+                    || self.is_changing_host(agent, medium);
+                is_expected && serves(agent)
             })
+    }
+
+    /// Returns whether an agent will take `medium` once their session has left a draining site. A
+    /// session that stays until the drain's deadline is no longer expected to move.
+    fn is_changing_host(&self, agent: &Agent, medium: Medium) -> bool {
+        let Some(session) = agent.live_session() else { return false };
+        // The softphone moves with its page.
+        let media = match agent.softphone_site(self.feature_level) {
+            Some(_) => agent.media_on_duty_with_phone(),
+            None => agent.media_on_duty(),
+        };
+        self.sites.get(session.host).drain.is_some_and(|drain| !drain.deadline_passed)
+            && self.supports_level(crate::level::WORK_SITES)
+            && !self.sites.get(session.site).is_off_duty()
+            && media.contains(medium)
+            && self.sites.iter().any(|site| site.state.takes_offers())
     }
 
     /// Returns whether an agent may be on duty, but is disconnected by an outage.

@@ -129,15 +129,16 @@ impl Centre {
         }
     }
 
-    /// Withdraws the ring-all offers of the agents at `site`, except each contact's last offer. Returns
+    /// Withdraws the ring-all offers that a drain of `site` covers, except each contact's last offer. Returns
     /// their number.
     pub(crate) fn withdraw_ring_all_offers(&mut self, site: Slot<Site>) -> u32 {
         let mut withdrawn = 0;
         for slot in self.ring_all_contacts() {
-            let offers: Vec<_> = self.contacts.get(slot).engagements().collect();
-            let at_site = offers.iter().filter(|with| with.site == site);
-            for with in at_site.take(offers.len() - 1) {
-                self.end_single_offer(slot, *with, OfferEnd::Withdrawn);
+            let contact = self.contacts.get(slot);
+            let covered = contact.engagements().filter(|it| self.drain_covers(site, contact, *it));
+            let covered: Vec<_> = covered.take(contact.engagements().count() - 1).collect();
+            for with in covered {
+                self.end_single_offer(slot, with, OfferEnd::Withdrawn);
                 withdrawn += 1;
             }
         }

@@ -87,7 +87,7 @@ impl Centre {
             return self.on_max_wait(slot, false);
         }
         if self.may_have_dialled_rescue(slot) {
-            return self.close_unanswered(slot, Outcome::Unreached);
+            return self.close_unanswered(slot, self.unreported_rescue_outcome(slot));
         }
         if self.hold_if_closed(slot) {
             return;
@@ -225,7 +225,7 @@ impl Centre {
         let agent = self.agents.get(agent);
         let is_present = agent
             .live_session()
-            .is_some_and(|s| self.sites.get(s.site).is_staffed(self.feature_level));
+            .is_some_and(|s| s.is_staffed(|site| self.sites.get(site), self.feature_level));
         if is_present { agent.media_on_duty() } else { Media::NONE }
     }
 

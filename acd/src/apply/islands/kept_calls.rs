@@ -116,7 +116,7 @@ impl Centre {
         }
         let with = |contact: &Slot<Contact>| self.contacts.try_get(*contact)?.stage.engagement();
         let left = || agent.work.iter().find_map(with).map(|with| with.site);
-        let site = agent.session.map(|session| session.site).or_else(left);
+        let site = agent.session.map(|session| session.host).or_else(left);
         site.is_some_and(|site| self.may_have_served(self.sites.get(site)))
     }
 
@@ -128,7 +128,7 @@ impl Centre {
     pub(crate) fn exclude_island_gap(&mut self, gap: Millis) {
         let may_have_served = |slot: &Slot<Agent>| {
             let session = self.agents.get(*slot).session.filter(|_| self.island.is_none());
-            session.map(|session| self.sites.get(session.site)).is_some_and(|site| {
+            session.map(|session| self.sites.get(session.host)).is_some_and(|site| {
                 let is_suspect = site.state == SiteState::Suspect;
                 self.island_delay(site).is_some_and(|after| after <= gap || is_suspect)
             })

@@ -431,7 +431,7 @@ impl Centre {
         let is_remote = self.supports_level(level::CROSS_SITE_CALLS)
             && agent
                 .session
-                .is_some_and(|session| *self.sites.get(session.site).id() != island.site)
+                .is_some_and(|session| *self.sites.get(session.host).id() != island.site)
             && agent.effective_phone().is_none_or(|phone| phone.site != island.site);
         let was_there = agent.session.is_some() && !is_remote;
         let island_agent = self.read_island_agent(agent, stored)?;

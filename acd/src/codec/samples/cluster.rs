@@ -139,6 +139,14 @@ pub(super) fn sites() -> Vec<SiteCommand> {
             S::DeclareLost { site: site.clone(), expected },
             S::Rescue { site: site.clone(), expected },
             drain(expected),
+            S::DrainOffDuty {
+                site: site.clone(),
+                deadline: Millis::minutes(1),
+                expiry: Millis::hours(8),
+                callback: !fewer,
+                force: fewer,
+                expected,
+            },
             S::CancelDrain { site: site.clone(), expected },
             S::Return { site: site.clone(), expected },
         ]);

@@ -76,13 +76,15 @@ impl Centre {
     /// on a break. An agent who has missed an offer may have left.
     pub(crate) fn is_owner_at_work(&self, contact: &Contact, agent: &Agent) -> bool {
         let medium = contact.channel.medium();
-        let is_staffed = |site| self.sites.get(site).is_staffed(self.feature_level);
+        let site = |slot| self.sites.get(slot);
         self.supports_level(level::WAITING_MESSAGES)
             && self.conversation(&contact.id).is_some_and(|conversation| {
                 conversation.parked_until.is_some()
                     && conversation.owner.as_ref() == Some(agent.id())
             })
-            && agent.live_session().is_some_and(|session| is_staffed(session.site))
+            && agent
+                .live_session()
+                .is_some_and(|session| session.is_staffed(site, self.feature_level))
             && agent.presence != Presence::NotReady(NotReadyReason::Rona)
             && agent.media_when_ready().contains(medium)
             && !agent.closed_media.contains(medium)

@@ -120,7 +120,9 @@ impl Centre {
                 });
             }
             Event::Contact { contact, what } => match what {
-                ContactEvent::Offered { site, .. } if is_failing && !is_drill_site(site) => {
+                ContactEvent::Offered { agent, site, .. }
+                    if is_failing && !is_drill_site(self.session_site(agent).unwrap_or(site)) =>
+                {
                     record_first_time(&mut facts.offer, now);
                     if facts.moved.is_none() && self.was_offer_withdrawn(contact, drill.started) {
                         facts.moved = Some((contact.clone(), now));
@@ -146,7 +148,9 @@ impl Centre {
                 AgentEvent::Unreachable if self.session_site(agent).is_some_and(is_drill_site) => {
                     increment(&mut facts.agents_unreachable);
                 }
-                AgentEvent::LoggedIn { site, .. } if is_failing && !is_drill_site(site) => {
+                AgentEvent::LoggedIn { site, .. }
+                    if is_failing && !is_drill_site(self.session_site(agent).unwrap_or(site)) =>
+                {
                     increment(&mut facts.log_ins_elsewhere);
                 }
                 _ => {}
@@ -181,10 +185,10 @@ impl Centre {
         }
     }
 
-    /// Returns the site of an agent's latest session.
+    /// Returns the site whose servers carry an agent's latest session.
     fn session_site(&self, agent: &AgentId) -> Option<&SiteId> {
         let session = self.agents.by_key(agent.as_str())?.session?;
-        Some(self.sites.get(session.site).id())
+        Some(self.sites.get(session.host).id())
     }
 
     /// Returns whether the contact's last offer was withdrawn at or after `since` because its agent

@@ -43,8 +43,10 @@ pub enum AgentEvent {
         epoch: SessionEpoch,
         /// The node that hosts the agent's new session.
         node: NodeId,
-        /// The site at which the agent works, which is the site of the node that hosts the session.
+        /// The site at which the agent works.
         site: SiteId,
+        /// The site whose servers carry the session, or `None` if it is `site`.
+        host: Option<SiteId>,
         /// The agent's previous session, if this login replaced one.
         instead_of: Option<SessionEpoch>,
     },

@@ -167,6 +167,9 @@ pub struct Centre {
     pub(crate) to_match: Vec<Slot<Contact>>,
     /// Sites that may have finished draining.
     pub(crate) drains_to_check: Vec<Slot<Site>>,
+    /// For each unfinished drain, an agent whose work last held it up. Only a hint, which saves a
+    /// scan of all agents after each command.
+    pub(crate) drain_blockers: Vec<Slot<Agent>>,
     /// Whether the matcher must drop its empty classes because a configuration object was deleted.
     /// A class groups agents with identical eligibility, or contacts with identical requirements.
     pub(crate) prune_classes: bool,

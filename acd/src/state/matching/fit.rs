@@ -6,7 +6,7 @@
 
 use alloc::vec::Vec;
 
-use crate::agent::Agent;
+use crate::agent::{Agent, Session};
 use crate::catalogue::Skill;
 use crate::channel::Channel;
 use crate::config::{Capacity, Grade, QueueConfig, Requirements, SitePolicy, SkillLevel, Strategy};
@@ -22,9 +22,11 @@ use crate::table::{Find, Slot};
 pub(crate) struct SupplyKey {
     /// The site at which the agents work.
     pub(crate) site: Slot<Site>,
-    /// Whether the agents take only their own site's contacts, because the site is lost or
+    /// The site to which a voice link must lead to reach the agents.
+    pub(crate) link_site: Slot<Site>,
+    /// The only site whose contacts the agents take, because it carries their sessions and is lost or
     /// returning to service.
-    pub(crate) local_only: bool,
+    pub(crate) local_only: Option<Slot<Site>>,
     /// The queues that the agents serve, each with the agents' grade for it, sorted by queue slot.
     pub(crate) queues: Vec<(Slot<Queue>, Grade)>,
     /// The agents' skills, each with its level, sorted by skill slot.
@@ -33,12 +35,14 @@ pub(crate) struct SupplyKey {
 }
 
 impl SupplyKey {
-    /// Builds the key that groups `agent`, who works at `site`, with the agents who are
-    /// interchangeable with it for routing.
+    /// Builds the key that groups `agent`, who has `session` on the servers of `host`, with the
+    /// agents who are interchangeable with it for routing at feature level `level`.
     pub(crate) fn of(
         agent: &Agent,
-        site: Slot<Site>,
-        local_only: bool,
+        session: Session,
+        host: &Site,
+        level: u32,
+        sites: &impl Find<Site>,
         queues: &impl Find<Queue>,
         skills: &impl Find<Skill>,
     ) -> Self {
@@ -49,7 +53,11 @@ impl SupplyKey {
         let (mut queues, mut skills): (Vec<_>, Vec<_>) = (served.collect(), held.collect());
         queues.sort_unstable();
         skills.sort_unstable();
-        Self { site, local_only, queues, skills, capacity: *agent.capacity() }
+        let site = session.site;
+        let softphone_site = agent.softphone_site(level).and_then(|id| sites.slot_of(id.as_str()));
+        let link_site = softphone_site.unwrap_or(site);
+        let local_only = host.is_local_only(level).then_some(session.host);
+        Self { site, link_site, local_only, queues, skills, capacity: *agent.capacity() }
     }
 }
 
@@ -243,8 +251,8 @@ impl Demand {
         if self.is_foreign_to(supply) {
             return Some(Ineligibility::LocalOnly);
         }
-        if self.unreachable_sites.contains(&supply.site) {
-            return Some(Ineligibility::Unreachable(supply.site));
+        if self.unreachable_sites.contains(&supply.link_site) {
+            return Some(Ineligibility::Unreachable(supply.link_site));
         }
         if self.remoteness(supply).is_none() {
             return Some(Ineligibility::Site);
@@ -262,14 +270,14 @@ impl Demand {
     /// Returns whether the agents described by `supply` may take only their own site's contacts,
     /// while the contacts with these requirements are at another site.
     fn is_foreign_to(&self, supply: &SupplyKey) -> bool {
-        supply.local_only && self.returning != Some(supply.site)
+        supply.local_only.is_some() && self.returning != supply.local_only
     }
 
     /// Returns 1 if the contacts are in a local-first queue and the agents described by `supply`
     /// are at another site, and 0 otherwise. Returns `None` if the agents' site is not currently
     /// allowed.
     fn remoteness(&self, supply: &SupplyKey) -> Option<u8> {
-        if self.is_foreign_to(supply) || self.unreachable_sites.contains(&supply.site) {
+        if self.is_foreign_to(supply) || self.unreachable_sites.contains(&supply.link_site) {
             return None;
         }
         match self.scope {

@@ -114,7 +114,7 @@ impl Board {
         let queues = self.queues.iter().map(|queue| (queue.id(), AgentStateCounts::default()));
         let mut staff: BTreeMap<_, _> = queues.collect();
         for agent in self.agents() {
-            let in_service = agent.is_in_service(&self.sites);
+            let in_service = agent.is_in_service(&self.sites, self.rules);
             for assignment in agent.queues() {
                 if let Some(counts) = staff.get_mut(&assignment.queue) {
                     counts.add(agent, in_service);
@@ -122,6 +122,15 @@ impl Board {
             }
         }
         staff
+    }
+
+    /// Returns whether an [offer block](Self::offer_block) affects a ready agent of `queue`.
+    pub fn has_blocked_agents(&self, queue: &QueueId) -> bool {
+        self.agents().any(|agent| {
+            agent.presence == Presence::Ready
+                && self.offer_block(agent).is_some()
+                && agent.queues().iter().any(|served| served.queue == *queue)
+        })
     }
 
     /// Returns the number of offers that an agent missed today (RONA).

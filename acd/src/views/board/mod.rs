@@ -16,6 +16,7 @@ mod history_visibility;
 mod identities;
 mod names;
 mod queues;
+mod server_use;
 mod sites;
 mod thresholds;
 mod unserved;
@@ -25,7 +26,7 @@ use alloc::collections::BTreeMap;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use crate::agent::Agent;
+use crate::agent::{Agent, OfferBlock};
 use crate::catalogue::{CalendarEntry, Skill};
 use crate::config::{NumberPlan, Settings, recorded_ids};
 use crate::contact::{Contact, Stage};
@@ -48,6 +49,7 @@ pub use thresholds::ActivityBaseline;
 
 pub use history_visibility::PastVisibility;
 pub use queues::{QueueRow, RecentQueueStats};
+pub use server_use::ServerUse;
 pub use sites::SiteRow;
 pub use urgent_wait::UrgentWait;
 
@@ -93,6 +95,12 @@ impl Centre {
         }
     }
 
+    /// Returns what keeps offers from a connected agent, apart from their presence and workload.
+    pub fn offer_block<'a>(&'a self, agent: &'a Agent) -> Option<OfferBlock<'a>> {
+        let node = self.nodes.get(&agent.session?.node);
+        agent.offer_block(|site| self.sites.get(site), node.map(|it| it.site), self.feature_level)
+    }
+
     /// Returns the table slot of agent `id`, for looking the agent up in a `Board` snapshot taken
     /// before the state next changes.
     pub fn agent_slot(&self, id: &AgentId) -> Option<Slot<Agent>> {
@@ -112,6 +120,11 @@ impl Board {
     #[must_use]
     pub fn at(self, now: LogTime) -> Self {
         Self { now: self.now.max(now), ..self }
+    }
+
+    /// Returns whether the cluster's feature level is at least `level`.
+    pub fn supports_level(&self, level: u32) -> bool {
+        self.rules >= level
     }
 
     /// Returns the snapshot's log time.
@@ -174,7 +187,15 @@ impl Board {
         self.nodes.values().filter(|node| node.site == site).map(|node| node.id).collect()
     }
 
-    /// Returns the site of an agent's session, or the home site if there is no session.
+    /// Returns what keeps offers from a connected agent, apart from their presence and workload.
+    /// Always `None` below feature level 7.
+    pub fn offer_block<'a>(&'a self, agent: &'a Agent) -> Option<OfferBlock<'a>> {
+        let session = agent.session.filter(|_| self.rules >= crate::level::WORK_SITES)?;
+        let node = self.nodes.get(&session.node);
+        agent.offer_block(|site| self.site(site), node.map(|it| it.site), self.rules)
+    }
+
+    /// Returns the site at which an agent works, which is the home site if there is no session.
     #[doc(alias = "current_site")]
     pub fn works_at<'a>(&'a self, agent: &'a Agent) -> &'a SiteId {
         agent.session.map_or(agent.home_site(), |session| self.site(session.site).id())

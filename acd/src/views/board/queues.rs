@@ -131,7 +131,7 @@ impl Board {
             counts[contact.queue.index()].add(contact, self);
         }
         for agent in self.agents() {
-            let in_service = agent.is_in_service(&self.sites);
+            let in_service = agent.is_in_service(&self.sites, self.rules);
             let is_ready =
                 in_service && agent.presence == Presence::Ready && agent.pending.is_none();
             for assignment in agent.queues() {

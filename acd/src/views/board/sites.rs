@@ -87,7 +87,7 @@ impl Board {
                 continue;
             };
             let count = &mut counts[site.index()];
-            count.agents.add(agent, agent.is_in_service(&self.sites));
+            count.agents.add(agent, agent.is_in_service(&self.sites, self.rules));
             count.busy.add(self.activity(agent).0);
             let mut metrics = agent.metrics;
             let (handling, available) = agent.spent(self.now);

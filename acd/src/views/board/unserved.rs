@@ -140,13 +140,15 @@ impl Board {
 impl<'a> OnDutyAgents<'a> {
     fn of(board: &'a Board, with: Option<&AgentId>, in_vain: &MissedCalls<'_>) -> Self {
         let (queues, skills) = (Index::of(&board.queues), Index::of(&board.skills));
+        let sites = Index::of(&board.sites);
         let mut classes: Vec<AgentClass> = Vec::new();
         // Most agents share a profile, so classify each profile once.
         let mut class_index = BTreeMap::new();
         for slot in board.agents.slots() {
             let agent = board.agent(slot);
             let session = agent.live_session();
-            let Some(at) = session.filter(|at| board.site(at.site).is_staffed(board.rules)) else {
+            let Some(at) = session.filter(|at| at.is_staffed(|site| board.site(site), board.rules))
+            else {
                 continue;
             };
             let media = match with == Some(agent.id()) {
@@ -160,15 +162,16 @@ impl<'a> OnDutyAgents<'a> {
                 continue;
             }
             let mut add = || {
-                let local_only = board.site(at.site).is_local_only(board.rules);
-                let supply = SupplyKey::of(agent, at.site, local_only, &queues, &skills);
+                let host = board.site(at.host);
+                let supply = SupplyKey::of(agent, at, host, board.rules, &sites, &queues, &skills);
                 classes.push((supply, Vec::new()));
                 classes.len() - 1
             };
+            let places = (at.site, at.host, agent.softphone_site(board.rules));
             let number = match agent.moved {
                 Some(_) => add(),
                 None => *class_index
-                    .entry((Arc::as_ptr(&agent.config.profile), at.site))
+                    .entry((Arc::as_ptr(&agent.config.profile), places))
                     .or_insert_with(add),
             };
             classes[number].1.push((slot, media));

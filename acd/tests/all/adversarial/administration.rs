@@ -78,7 +78,15 @@ pub fn site(world: &Driver, rng: &mut TestRng) -> Submission {
         20..25 => return members(world, rng, site),
         8 => SiteCommand::AddNode { site },
         9 => SiteCommand::DeclareLost { site, expected },
-        10..15 => SiteCommand::Drain {
+        10 | 11 => SiteCommand::DrainOffDuty {
+            site,
+            deadline: random_duration(rng),
+            expiry: random_duration(rng),
+            callback: rng.percent(60),
+            force: rng.percent(60),
+            expected,
+        },
+        12..15 => SiteCommand::Drain {
             site,
             deadline: random_duration(rng),
             expiry: random_duration(rng),

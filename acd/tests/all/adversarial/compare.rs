@@ -259,6 +259,7 @@ fn agents(
         epoch: s.epoch.0,
         node: s.node,
         site: tables.site(s.site).id().clone(),
+        host: tables.site(s.host).id().clone(),
     });
     check_eq("session", &session, &should.session)?;
     let presence = match is.presence.clone() {

@@ -12,3 +12,4 @@ mod sites;
 mod token_revocation;
 mod upgrade;
 mod voter_placement;
+mod work_sites;

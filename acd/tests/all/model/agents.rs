@@ -107,14 +107,16 @@ impl Model {
         let has_connector = self.ingresses.iter().any(|(ingress, nodes)| {
             !nodes.is_empty() && self.connector_site(ingress).as_ref() == Some(&own)
         });
-        let site = match has_connector && self.is_relay(node, &own) {
+        let host = match has_connector && self.is_relay(node, &own) {
             true => own,
             false => self.find_host(node)?.site.clone(),
         };
         let epoch = self.next_seq();
         self.account_time(id);
         let before = self.agents[id].clone();
-        let session = Session { epoch, node, site: site.clone() };
+        let site = self.work_site(id, &host);
+        let session = Session { epoch, node, site: site.clone(), host: host.clone() };
+        let host = Some(host).filter(|host| *host != site);
         self.change_phone(id, |agent| agent.session = Some(session));
         if self.connector_site(who).is_none()
             && let Some(selected) = &mut self.am(id).session_phone
@@ -131,7 +133,7 @@ impl Model {
         };
         self.emit_agent_event(
             id,
-            AgentEvent::LoggedIn { epoch: session_epoch, node, site, instead_of },
+            AgentEvent::LoggedIn { epoch: session_epoch, node, site, host, instead_of },
         );
         match before.presence {
             Presence::Offline => self.am(id).closed_media = Media::NONE,
@@ -250,7 +252,7 @@ impl Model {
     pub fn lose_phones(&mut self, site: &SiteId) {
         for id in self.agents_by_seq() {
             let agent = &self.agents[&id];
-            let was_there = agent.session.as_ref().is_some_and(|session| session.site == *site);
+            let was_there = agent.session.as_ref().is_some_and(|session| session.host == *site);
             if self.feature_level >= 3 && was_there && agent.works_at().is_none() {
                 self.lose_work(&id, false);
             }
@@ -263,8 +265,11 @@ impl Model {
             if self.contacts.get(&contact).is_none_or(|c| c.with.is_none()) {
                 continue;
             }
+            if self.outlasts_session(&contact) {
+                continue;
+            }
             if self.is_calling(&contact) {
-                self.end_call(&contact, None);
+                self.give_up_call(&contact);
             } else if has_phone && self.c(&contact).stage == Stage::Accepted {
                 // The ingress that rings the phone reports the result.
             } else if self.c(&contact).is_before_answer() {

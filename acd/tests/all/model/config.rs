@@ -400,6 +400,7 @@ impl Model {
             let agent = self.am(&id);
             agent.config = config;
             agent.revision = revision;
+            self.update_work_site(&id);
         } else {
             let seq = self.next_seq();
             self.agents.insert(id.clone(), Agent::new(config, seq, self.now));
@@ -450,6 +451,7 @@ impl Model {
         agent.revision += 1;
         let revision = agent.revision;
         self.emit_agent_event(id, AgentEvent::Moved { until });
+        self.update_work_site(id);
         self.emit_revised(ObjectKind::Agent, id.as_str(), revision)
     }
 
@@ -459,6 +461,7 @@ impl Model {
         agent.revision += 1;
         let revision = Some(Revision(agent.revision));
         self.emit_agent_event(id, AgentEvent::MoveEnded);
+        self.update_work_site(id);
         let (kind, id) = (ObjectKind::Agent, id.as_str().into());
         self.events.push(Event::Config { kind, id, revision });
     }

@@ -276,7 +276,7 @@ impl Model {
         let facts = &mut drill.facts;
         let was_there = |agent: &AgentId| {
             let session = self.agents.get(agent).and_then(|a| a.session.as_ref());
-            session.is_some_and(|s| s.site == site_name)
+            session.is_some_and(|s| s.host == site_name)
         };
         match event {
             Event::Site { site, state } if site == site_name => {
@@ -298,8 +298,8 @@ impl Model {
                 let site = self.nodes[&leader].site.clone();
                 facts.leader = Some(NewLeader { node: leader, site, at: now, gap });
             }
-            Event::Contact { contact, what: ContactEvent::Offered { site, .. } }
-                if is_failing && site != site_name =>
+            Event::Contact { contact, what: ContactEvent::Offered { agent, .. } }
+                if is_failing && !was_there(&agent) =>
             {
                 facts.offer = facts.offer.or(Some(now));
                 let last = self.contacts.get(&contact).and_then(|c| c.past_offers.last());
@@ -323,8 +323,8 @@ impl Model {
             Event::Agent { agent, what: AgentEvent::Unreachable } => {
                 facts.agents_unreachable += u32::from(was_there(&agent));
             }
-            Event::Agent { what: AgentEvent::LoggedIn { site, .. }, .. } => {
-                facts.log_ins_elsewhere += u32::from(is_failing && site != site_name);
+            Event::Agent { agent, what: AgentEvent::LoggedIn { .. } } => {
+                facts.log_ins_elsewhere += u32::from(is_failing && !was_there(&agent));
             }
             _ => {}
         }

@@ -216,7 +216,10 @@ pub enum Presence {
 pub struct Session {
     pub epoch: u64,
     pub node: NodeId,
+    /// Where the agent works.
     pub site: SiteId,
+    /// The site whose servers carry the session.
+    pub host: SiteId,
 }
 
 #[derive(Clone)]
@@ -231,7 +234,7 @@ pub struct TemporaryMove {
 #[derive(Clone, PartialEq)]
 pub struct Eligibility {
     pub site: SiteId,
-    pub local_only: bool,
+    pub local_only: Option<SiteId>,
     pub queues: Vec<(QueueId, Grade)>,
     pub skills: Vec<(SkillId, SkillLevel)>,
     pub capacity: Capacity,
@@ -314,6 +317,11 @@ impl Agent {
             Presence::Ready | Presence::NotReady(_) => self.session.as_ref().map(|s| &s.site),
             _ => None,
         }
+    }
+
+    /// Returns the site whose servers carry the agent's connected session.
+    pub fn hosted_at(&self) -> Option<&SiteId> {
+        self.works_at().and(self.session.as_ref()).map(|session| &session.host)
     }
 
     pub fn grade(&self, queue: &QueueId) -> Option<Grade> {

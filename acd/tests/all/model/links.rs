@@ -53,8 +53,9 @@ impl Model {
     }
 
     pub fn can_reach(&self, contact: &Contact, agent: &AgentId) -> bool {
-        let site = self.agents[agent].session.as_ref().map(|session| &session.site);
-        if site.is_some_and(|site| self.is_local_only(site) && *site != contact.site) {
+        let session = self.agents[agent].session.as_ref();
+        let site = session.map(|session| &session.site);
+        if session.is_some_and(|it| self.is_local_only(&it.host) && it.host != contact.site) {
             return false;
         }
         !site.is_some_and(|site| self.needs_failed_link(contact, site))

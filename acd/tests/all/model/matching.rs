@@ -69,7 +69,15 @@ impl Model {
             }
         }
         for site in self.sites_by_seq() {
-            if self.sites[&site].state == SiteState::Draining && self.engaged_at(&site) == 0 {
+            if self.contacts.values().any(|contact| self.drain_covers(&site, contact)) {
+                continue;
+            }
+            if self.feature_level >= 7
+                && let Some(drain) = &mut self.sm(&site).drain
+            {
+                drain.finished = true;
+            }
+            if self.sites[&site].state == SiteState::Draining {
                 self.set_site_state(&site, SiteState::Drained);
             }
         }
@@ -107,7 +115,7 @@ impl Model {
         for id in self.agents_by_seq() {
             let agent = &self.agents[&id];
             let sees = agent.works_at().map(|site| {
-                (eligibility(agent, site, self.is_local_only(site)), self.free_media(agent))
+                (eligibility(agent, site, self.only_site(agent).cloned()), self.free_media(agent))
             });
             let before = match (&agent.last_matched, &sees) {
                 (Some((was, media)), Some((is, _))) if was == is => *media,
@@ -129,6 +137,11 @@ impl Model {
             || self.can_be_relayed(site)
     }
 
+    /// Returns the only site whose contacts an agent may be offered, if there is such a restriction.
+    fn only_site<'a>(&self, agent: &'a Agent) -> Option<&'a SiteId> {
+        agent.hosted_at().filter(|host| self.is_local_only(host))
+    }
+
     pub fn can_be_relayed(&self, site: &SiteId) -> bool {
         let site = self.sites.get(site);
         self.feature_level >= 5
@@ -137,7 +150,9 @@ impl Model {
 
     /// Returns the media for which an agent can take another offer now.
     pub fn free_media(&self, agent: &Agent) -> Media {
-        let Some(site) = agent.works_at() else { return Media::NONE };
+        let Some(site) = agent.hosted_at().filter(|_| !self.is_off_duty(agent)) else {
+            return Media::NONE;
+        };
         let ready = agent.presence == super::entities::Presence::Ready && agent.pending.is_none();
         let node = agent.session.as_ref().and_then(|session| self.nodes.get(&session.node));
         let is_behind =
@@ -154,7 +169,7 @@ impl Model {
                     .filter(|busy| load[*busy as usize] > 0)
                     .all(|busy| capacity.interruptible_by[busy as usize].contains(medium))
         };
-        let is_taken = self.is_phone_taken(&agent.config.id);
+        let is_taken = self.is_phone_taken(&agent.config.id) || self.drained_pbx(agent).is_some();
         let is_closed =
             |m: &Medium| agent.closed_media.contains(*m) || *m == Medium::Voice && is_taken;
         let free = Medium::ALL.into_iter().filter(|m| !is_closed(m) && agent.is_equipped_for(*m));
@@ -168,7 +183,7 @@ impl Model {
         if self.needs_failed_link(contact, site) {
             return None;
         }
-        if self.is_local_only(site) && contact.site != *site {
+        if self.only_site(agent).is_some_and(|only| contact.site != *only) {
             return None;
         }
         let remote = local_first && contact.site != *site;
@@ -383,7 +398,7 @@ impl Model {
     }
 }
 
-fn eligibility(agent: &Agent, site: &SiteId, local_only: bool) -> Eligibility {
+fn eligibility(agent: &Agent, site: &SiteId, local_only: Option<SiteId>) -> Eligibility {
     let mut queues: Vec<_> = agent.queues().iter().map(|a| (a.queue.clone(), a.grade)).collect();
     let mut skills = agent.config.skills.clone();
     queues.sort();

@@ -40,10 +40,12 @@ mod targets;
 mod time;
 mod timetables;
 mod transfers;
+mod unreported_calls;
 mod updates;
 mod waiting;
 mod webhooks;
 mod work;
+mod work_sites;
 
 use std::collections::{BTreeMap, BTreeSet};
 

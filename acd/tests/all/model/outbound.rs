@@ -42,9 +42,10 @@ impl Model {
         }
         let found = &self.agents[&agent];
         let works_at = found.works_at().expect("a session").clone();
-        let state = self.sites[&works_at].state;
-        if is_out_of_service(state) {
-            let (site, state) = (works_at.as_str().into(), state.word());
+        let host = found.hosted_at().filter(|host| is_out_of_service(self.sites[*host].state));
+        let out = self.is_off_duty(found).then_some(&works_at).or(host).cloned();
+        if let Some(site) = out.or(self.drained_pbx(found)) {
+            let (site, state) = (site.as_str().into(), self.sites[&site].state.word());
             return Err(Rejection::WrongSiteState { site, state });
         }
         let (load, capacity) = (self.load_of(&agent), &found.config.capacity);

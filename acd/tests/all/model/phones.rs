@@ -57,6 +57,7 @@ impl Model {
         let nothing = SessionPhone { phone: None, alone: false, lacks_desktop: false };
         let session_phone = Some(session_phone).filter(|session_phone| *session_phone != nothing);
         self.change_phone(id, |agent| agent.session_phone = session_phone);
+        self.update_work_site(id);
         Ok(Reply::Done)
     }
 
@@ -86,7 +87,7 @@ impl Model {
         let session = agent.session.as_ref();
         self.feature_level >= 3
             && self.phone_of(id).is_some()
-            && session.is_none_or(|s| self.sites[&s.site].state != SiteState::Lost)
+            && session.is_none_or(|s| self.sites[&s.host].state != SiteState::Lost)
     }
 
     pub fn change_phone(&mut self, id: &AgentId, change: impl FnOnce(&mut Agent)) {

@@ -18,6 +18,7 @@ use super::{Model, Outcome};
 
 impl Model {
     pub fn site_command(&mut self, command: SiteCommand) -> Outcome {
+        let off_duty = matches!(command, SiteCommand::DrainOffDuty { .. });
         match command {
             SiteCommand::Put { config, expected } => {
                 let config = config.normalise()?;
@@ -113,7 +114,8 @@ impl Model {
                 }
                 self.emit_site_revised(&site)
             }
-            SiteCommand::Drain { site, deadline, expiry, callback, force, expected } => {
+            SiteCommand::Drain { site, deadline, expiry, callback, force, expected }
+            | SiteCommand::DrainOffDuty { site, deadline, expiry, callback, force, expected } => {
                 within(deadline, 1)?;
                 within(expiry, 1)?;
                 self.check_site_state(&site, expected, |state| {
@@ -124,8 +126,18 @@ impl Model {
                 })?;
                 let (deadline, expiry) = (self.now.plus(deadline), self.now.plus(expiry));
                 let (deadline_passed, expired) = (false, false);
-                self.sm(&site).drain =
-                    Some(Drain { deadline, expiry, callback, force, deadline_passed, expired });
+                let has_pbx = self.feature_level >= 7 && self.had_connector(&site);
+                self.sm(&site).drain = Some(Drain {
+                    deadline,
+                    expiry,
+                    callback,
+                    force,
+                    deadline_passed,
+                    expired,
+                    off_duty,
+                    finished: false,
+                    has_pbx,
+                });
                 self.enter_state(&site, SiteState::Draining);
                 self.emit_site_revised(&site)
             }
@@ -203,7 +215,7 @@ impl Model {
     fn delete_site(&mut self, id: &SiteId, expected: Option<Revision>) -> Outcome {
         check_revision(id.as_str(), expected, Some(self.find_site(id)?.revision))?;
         let agent_uses = |a: &Agent| {
-            let session = a.session.as_ref().is_some_and(|s| s.site == *id);
+            let session = a.session.as_ref().is_some_and(|s| s.site == *id || s.host == *id);
             let of_session =
                 a.session_phone.as_ref().and_then(|session_phone| session_phone.phone.as_ref());
             let mut phones = a.phone.iter().chain(of_session).chain(&a.previous_phone);
@@ -288,7 +300,7 @@ impl Model {
     fn lose_site(&mut self, id: &SiteId) {
         self.sm(id).silent = false;
         self.enter_state(id, SiteState::Lost);
-        self.lose_sessions(|a| a.session.as_ref().is_some_and(|s| s.site == *id));
+        self.lose_sessions(|a| a.session.as_ref().is_some_and(|s| s.host == *id));
         self.lose_phones(id);
         let nodes: Vec<NodeId> =
             self.nodes.iter().filter(|(_, node)| node.site == *id).map(|(id, _)| *id).collect();
@@ -381,7 +393,7 @@ impl Model {
     fn on_drain_deadline(&mut self, site: &SiteId, drain: Drain) {
         self.sm(site).drain = Some(Drain { deadline_passed: true, ..drain });
         let concerned = |c: &Contact| match &c.with {
-            Some(with) => with.site == *site,
+            Some(_) => self.drain_covers(site, c),
             None => c.site == *site,
         };
         let (mut withdrawn, mut live, mut waiting) = (0, 0, 0);

@@ -260,7 +260,10 @@ impl Model {
 
     fn on_stage_timeout(&mut self, id: &ContactId) {
         match self.c(id).stage {
-            _ if self.is_calling(id) => self.end_call(id, None),
+            _ if self.awaits_result(id) => {
+                self.cm(id).deadline = Some(self.attended_in(limits::KEPT_CALL_SEEN_AFTER));
+            }
+            _ if self.is_calling(id) => self.give_up_call(id),
             Stage::Queued => self.on_wait_timeout(id),
             Stage::Stranded if self.can_change_connector(id) => {
                 if self.assign_next_connector(id) {
@@ -388,6 +391,11 @@ impl Model {
                 self.events.push(Event::VersionRaised { to });
                 if to > limits::CLUSTER_VERSION_MAX {
                     self.events.push(Event::VersionUnknown { to });
+                }
+                if to == acd::level::WORK_SITES {
+                    for agent in self.agents_by_seq() {
+                        self.update_work_site(&agent);
+                    }
                 }
                 if to == acd::level::PHONE_ACCESS {
                     self.log_out_revoked_agents();

@@ -87,9 +87,12 @@ impl Model {
     pub fn can_wait_for(&self, agent: &AgentId, contact: &ContactId) -> bool {
         let contact = self.c(contact);
         self.agents.get(agent).is_some_and(|a| {
-            a.works_at().is_some_and(|site| {
+            a.hosted_at().is_some_and(|site| {
                 !is_out_of_service(self.sites[site].state) || self.is_local_only(site)
             }) && a.can_be_waited_for(contact.channel.medium())
+                && !self.is_off_duty(a)
+                && (contact.channel.medium() != acd::channel::Medium::Voice
+                    || self.drained_pbx(a).is_none())
                 && !contact.excludes(agent, self.now)
                 && self.can_reach(contact, agent)
         })
@@ -97,6 +100,9 @@ impl Model {
 
     /// Requeues an unassigned contact, unless its maximum wait has passed.
     pub fn return_to_queue(&mut self, id: &ContactId) {
+        if self.feature_level >= 5 && self.c(id).is_outbound() && self.c(id).answered.is_none() {
+            return self.close(id, Ending::Unreached);
+        }
         if self.attended() >= self.c(id).wait_deadline {
             return self.on_wait_timeout(id);
         }

@@ -118,8 +118,11 @@ fn drained_agents_do_not_count_but_those_of_a_later_step_do() {
     s.add_ready_agent("anna", "dnipro", &[("billing", 1)]);
     s.add_ready_agent("lesia", "lviv", &[("general", 1)]);
     s.drain("dnipro");
+    s.call("c0", "billing", "kyiv");
+    assert_eq!(s.state("c0"), "queued", "her session may still move to another site");
+    s.advance(seconds(65));
     s.call("c1", "billing", "kyiv");
-    assert_eq!(s.state("c1"), "closed");
+    assert_eq!([s.state("c0"), s.state("c1")], ["closed"; 2]);
 
     let steps = vec![Step::default(), Step { extra_queues: vec![queue("general")], ..step_at(30) }];
     let config = QueueConfig { steps, ..queue_config("billing") };

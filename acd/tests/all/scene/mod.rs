@@ -153,6 +153,18 @@ pub fn drain(site_id: &str) -> SiteCommand {
     }
 }
 
+/// Returns a command like [`drain`] that also takes the site's agents off duty.
+pub fn drain_off_duty(site_id: &str) -> SiteCommand {
+    SiteCommand::DrainOffDuty {
+        site: site(site_id),
+        deadline: seconds(60),
+        expiry: seconds(600),
+        callback: false,
+        force: false,
+        expected: None,
+    }
+}
+
 /// Returns a drill plan that simulates the loss of a site for 20 s.
 pub fn drill_of(site_id: &str) -> DrillPlan {
     DrillPlan {

@@ -46,6 +46,7 @@ fn tone(agent: &AgentRow, is_long: bool) -> Tone {
         "unreachable" => Tone::Critical,
         "not-ready" if agent.reason.as_ref().is_some_and(is_missed) => Tone::Warning,
         _ if is_long => Tone::Warning,
+        "ready" if agent.offer_block.is_some() => Tone::Warning,
         "ready" => Tone::Good,
         "ringing" | "connecting" => Tone::Accent,
         "wrap-up" => Tone::WrapUp,

@@ -399,7 +399,7 @@ impl SimSite {
             let must_reopen = self.reopening.remove(&id);
             // A relayed session belongs to this site, not to the site of its node.
             let session = agent.live_session().filter(|session| {
-                let hosted_at = centre.node(session.node).map_or(session.site, |node| node.site);
+                let hosted_at = centre.node(session.node).map_or(session.host, |node| node.site);
                 !must_reopen && Some(hosted_at) == host
             });
             let Some(session) = session else {

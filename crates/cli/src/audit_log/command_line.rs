@@ -485,6 +485,13 @@ fn site_command_line(plain: CommandLine, command: &S) -> Option<CommandLine> {
             .option("expiry", cli_duration(*expiry))
             .flag("callback", *callback)
             .flag("force", *force),
+        S::DrainOffDuty { deadline, expiry, callback, force, .. } => plain
+            .verb("site drain")
+            .flag("off-duty", true)
+            .option("deadline", cli_duration(*deadline))
+            .option("expiry", cli_duration(*expiry))
+            .flag("callback", *callback)
+            .flag("force", *force),
         _ => return None,
     })
 }

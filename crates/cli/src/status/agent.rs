@@ -103,6 +103,7 @@ impl AgentRow {
             set_by: _,
             teams: _,
             options: _,
+            offer_block: _,
         } = stored;
         let config =
             config.ok_or_else(|| missing_field_failure(tr!("response-agent-without-name")))?;
@@ -177,8 +178,31 @@ impl AgentRow {
         match self.reason.as_ref().filter(|_| self.doing == "not-ready") {
             Some(NotReady { kind: "said", said: Some(reason) }) => tr!("agent-state-break", reason),
             Some(why) => why.describe(),
-            None => self.activity_text(),
+            None => self.block_text().unwrap_or_else(|| self.activity_text()),
         }
+    }
+
+    /// Formats what keeps offers from a ready agent, such as `no offers: lviv is off duty`.
+    fn block_text(&self) -> Option<String> {
+        let block = self.offer_block.as_ref().filter(|_| self.doing == "ready")?;
+        let site = block.site.as_deref().unwrap_or_default();
+        let why = match block.cause.as_str() {
+            "off-duty" => tr!("agent-block-off-duty", site),
+            "maintenance" => tr!("agent-block-maintenance", site),
+            "site-down" => tr!("agent-block-site-down", site),
+            "site-returning" => tr!("agent-block-site-returning", site),
+            "phone-drained" => tr!("agent-block-phone-drained", site),
+            "no-softphone" => tr!("agent-block-no-softphone").into(),
+            "no-queues" => tr!("agent-block-no-queues").into(),
+            "no-capacity" => tr!("agent-block-no-capacity").into(),
+            "missed-offers" => tr!("agent-block-missed-offers").into(),
+            other => other.to_owned(),
+        };
+        Some(match block.cause.as_str() {
+            _ if block.total => tr!("agent-state-no-offers", why),
+            "phone-drained" | "no-softphone" => tr!("agent-state-no-calls", why),
+            _ => tr!("agent-state-some-offers", why),
+        })
     }
 
     /// Formats the agent's contact activity and its duration, such as `talking 2m 14s`. Empty if

@@ -31,7 +31,7 @@ pub struct SiteRow {
     /// The number of unreachable nodes at the site.
     #[serde(skip)]
     pub silent_nodes: usize,
-    /// Agents with a session at the site.
+    /// Logged-in agents who work at the site.
     pub agents: u64,
     /// Agents by state. Offline agents count at their home site.
     pub agents_by_state: AgentCounts,
@@ -39,6 +39,9 @@ pub struct SiteRow {
     pub busy_agents: Option<BusyCounts>,
     /// Contacts and offers held by the site's agents.
     pub engaged: u32,
+    /// The contacts and offers that the site's drain waits for.
+    #[serde(skip)]
+    pub drain_work: u32,
     /// The sites whose agents handle this site's contacts, busiest first. `None` if the site is in
     /// service or the node runs an earlier release.
     pub carried_by: Option<Vec<Carrier>>,
@@ -83,13 +86,37 @@ pub struct Drain {
     pub deadline_passed: bool,
     /// Whether the cordon expired while the site was unhealthy.
     pub expired: bool,
+    /// Whether the site's agents are off duty.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub off_duty: bool,
+    /// Whether the work that the drain waited for has ended.
+    #[serde(skip)]
+    finished: bool,
 }
 
 impl Drain {
     pub fn of(stored: stored::Drain) -> Self {
-        let stored::Drain { deadline_ms, expiry_ms, callback, force, deadline_passed, expired } =
-            stored;
-        Self { deadline_ms, expiry_ms, callback, force, deadline_passed, expired }
+        let stored::Drain {
+            deadline_ms,
+            expiry_ms,
+            callback,
+            force,
+            deadline_passed,
+            expired,
+            off_duty,
+            finished,
+            has_pbx: _,
+        } = stored;
+        Self {
+            deadline_ms,
+            expiry_ms,
+            callback,
+            force,
+            deadline_passed,
+            expired,
+            off_duty,
+            finished,
+        }
     }
 
     pub fn describe(&self, now_ms: u64) -> String {
@@ -97,6 +124,9 @@ impl Drain {
             true => tr!("drain-deadline-passed").into(),
             false => tr!("drain-deadline", time = format_future(self.deadline_ms, now_ms)),
         }];
+        if self.off_duty {
+            all.insert(0, tr!("drain-off-duty").into());
+        }
         if self.callback {
             all.push(tr!("drain-then-callbacks").into());
         }
@@ -152,6 +182,7 @@ impl SiteRow {
             rolling,
             handled_at: _,
             agents_at: _,
+            drain_work,
         } = stored;
         let unreachable = |stored::CutOff { site, until_ms }| Unreachable { site, until_ms };
         let carrier = |api::Carrier { site, contacts }| Carrier { site, contacts };
@@ -171,6 +202,7 @@ impl SiteRow {
             agents_by_state: agents,
             busy_agents: busy.map(BusyCounts::of),
             engaged,
+            drain_work: drain_work.unwrap_or(engaged),
             carried_by: carried_by.map(carriers),
             occupancy: share(load),
             unreachable: cut_off.into_iter().map(unreachable).collect(),
@@ -188,7 +220,8 @@ impl SiteRow {
     /// Returns whether the site was shut down as planned: it is lost, but was drained and holds no
     /// contacts. This is not an emergency.
     pub fn is_shut_down_as_planned(&self) -> bool {
-        self.state == "lost" && self.drain.is_some() && self.engaged == 0
+        self.state == "lost"
+            && self.drain.as_ref().is_some_and(|it| it.finished || self.engaged == 0)
     }
 
     /// Returns whether the site is unreachable although its state does not show it.

@@ -34,12 +34,12 @@ use proto::api::v1::desktop_request::{LogOut, Request};
 use serde_json::{Value, json};
 use tokio::sync::{mpsc, oneshot, watch};
 use tokio::time::{Instant, sleep_until};
-use upstream::discovery::Outages;
 
+use super::availability::Availability;
 use super::calls::session_epoch_of;
 use super::state::WorkspaceState;
 use crate::api::SESSION_SECTIONS;
-use crate::cluster::nodes::{Nodes, SessionLane};
+use crate::cluster::nodes::{ClusterHealth, Nodes, SessionLane};
 use crate::protocol::limits::RequestClass;
 use crate::protocol::permits::Permit;
 use crate::protocol::problem::Problem;
@@ -64,6 +64,9 @@ const SESSION_CHECK_TIMEOUT: Duration = Duration::from_secs(2);
 /// An island has only one node. If that node is down, the check cannot succeed until the gateway
 /// switches back to the cluster. The timeout is long enough for that switch.
 const ISLAND_CHECK_TIMEOUT: Duration = Duration::from_secs(90);
+/// How long a workspace has to leave a drained site. If it stays, perhaps because it reaches no other
+/// gateway, this gateway moves the session to another site's node.
+const PAGE_MOVE_TIMEOUT: Duration = Duration::from_secs(10);
 /// Timeout for an agent action, long enough for a leader election.
 const ACTION_TIMEOUT: Duration = Duration::from_secs(5);
 /// Maximum number of workspace requests queued for one agent session.
@@ -228,7 +231,7 @@ struct WorkspaceSession {
     state: Option<WorkspaceState>,
     /// The site of the node that holds the session.
     node_site: Option<String>,
-    outages: watch::Receiver<Outages>,
+    health: watch::Receiver<ClusterHealth>,
     side: watch::Receiver<Side>,
     /// The epoch (fencing number) of the agent's last known session. If the cluster reports a
     /// higher epoch, the agent has logged in elsewhere.
@@ -268,7 +271,7 @@ impl WorkspaceSession {
         Ok(Self {
             sections: desktop.sections(),
             desktop,
-            outages: nodes.subscribe_outages(),
+            health: nodes.subscribe_health(),
             side,
             nodes,
             lane,
@@ -302,7 +305,7 @@ impl WorkspaceSession {
                 },
                 news = self.desktop.next(), if !self.is_broken => if !self.on_desktop_event(news) { return },
                 is_free = await_session_check(&mut self.takeover_check) => if !self.on_takeover_checked(is_free) { return },
-                Ok(()) = self.outages.changed() => if self.state.is_some() { self.publish_state() },
+                Ok(()) = self.health.changed() => if self.state.is_some() { self.publish_state() },
                 Ok(()) = self.sections.changed() => if self.state.is_some() { self.publish_state() },
                 Ok(()) = self.side.changed() => self.switch_side(),
                 () = sleep_until(late.unwrap_or_else(Instant::now)), if late.is_some() => {}
@@ -421,7 +424,8 @@ impl WorkspaceSession {
                 let mut state = state.json();
                 state["through"] = json!(self.node_site);
                 state["island"] = json!(self.nodes.is_island().then(|| self.nodes.site()));
-                state["outages"] = json!(*self.outages.borrow());
+                state["outages"] = json!(self.health.borrow().outages);
+                state["availability"] = json!(self.availability());
                 for view in SESSION_SECTIONS {
                     let (name, value) = view(&self.sections.borrow());
                     state[name] = value;
@@ -430,6 +434,18 @@ impl WorkspaceSession {
             }
             None => SessionStatus::Opening,
         });
+    }
+
+    fn availability(&self) -> Availability {
+        let section = self.sections.borrow().get().unwrap_or_else(|error| {
+            tracing::warn!(%error, "failed to decode an agent's availability");
+            proto::api::v1::Availability::default()
+        });
+        if self.nodes.is_island() {
+            return Availability::on_island(section);
+        }
+        let (own, node_site) = (self.nodes.site(), self.node_site.as_deref());
+        Availability::in_cluster(section, &self.health.borrow(), own, node_site)
     }
 
     fn notify_workspaces(&self, status: SessionStatus) {
@@ -476,6 +492,9 @@ impl WorkspaceSession {
                 return false;
             }
         }
+        // A new session would replace the leg of a softphone's call.
+        let has_call = self.state.as_ref().is_some_and(WorkspaceState::has_live_call);
+        self.desktop.set_drain_delay((!has_call).then_some(PAGE_MOVE_TIMEOUT));
         self.publish_state();
         true
     }

@@ -85,6 +85,14 @@ impl WorkspaceState {
         self.contacts.retain(|held| held.item.contact != *contact || held.item.token != *token);
     }
 
+    /// Returns whether a call is ringing or in progress.
+    pub fn has_live_call(&self) -> bool {
+        use stored::Channel::{Callback, Outgoing, Voice};
+        self.contacts.iter().any(|HeldItem { item, .. }| {
+            matches!(item.channel(), Voice | Callback | Outgoing) && item.stage() != Stage::WrapUp
+        })
+    }
+
     pub fn json(&self) -> Value {
         let Standing { presence, pending, closed_media, since_ms, set_by, pending_set_by } =
             &self.status;

@@ -65,6 +65,7 @@ alarm-queue-below-target = queue { $queue } is below its service level target of
     .released = { $queue } misses its target of { $percent } % answered within { $seconds } s
 alarm-queue-long-wait = the longest wait in queue { $queue } exceeds { $seconds } s
     .released = somebody has been waiting in { $queue } for more than { $seconds } s
+alarm-queue-blocked = queue { $queue } has waiting contacts, but its ready agents cannot get offers: see why with `quorumcall agent list --queue { $queue }`
 alarm-queue-unserved = queue { $queue } has waiting contacts but no agents on duty: set agents to ready or move agents to it
     .released = customers wait in { $queue }, and nobody is there for them: get agents ready, or move some there
 alarm-remedy-install-ca-key = copy the CA key to a voter as authority.pem

@@ -20,6 +20,7 @@ alarm-shelved-remaining = { $left } left
 drain-deadline-passed = deadline passed
 drain-expired-unhealthy = EXPIRED while the site was unhealthy: it remains out of service
 drain-expires = expires { $time }
+drain-off-duty = agents are off duty
 drain-then-callbacks = waiting contacts then become callbacks
 drain-then-disconnect = conversations are then disconnected
 island-ambiguous = several nodes are in island mode

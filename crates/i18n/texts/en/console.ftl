@@ -162,6 +162,7 @@ console-event-restored = the backup of { $object } was restored
 console-event-resumed = resumed work after a restore
 console-event-routing-restored = restored the routing of { $object }
 console-event-site-declared-lost = declared { $object } lost
+console-event-site-off-duty = took the agents of { $object } off duty
 console-event-site-returned = returned { $object } to service
 console-explain-usage = usage: `explain CODE`, with the code from an error
 console-feed-local-node = the local node

@@ -222,6 +222,7 @@ console-key-copy = copy
 console-key-copy-all = copy all
 console-key-copy-all-help = Copy all phases and their times as a Markdown table.
 console-key-copy-help = Copy the row's id; repeat for its next field. On a text page, copy all.
+console-key-off-duty = off duty
 console-key-declare-lost = declare lost
 console-key-demote = demote
 console-key-down = down

@@ -48,6 +48,7 @@ alarm-node-inbound-blocked = другие узлы не могут подклю�
 alarm-node-unreachable = узел { $node } ({ $site }) недоступен
 alarm-queue-below-target = уровень обслуживания очереди { $queue } ниже целевого: { $percent } % за { $seconds } с (последние 15 мин)
 alarm-queue-long-wait = максимальное ожидание в очереди { $queue } превышает { $seconds } с
+alarm-queue-blocked = в очереди { $queue } есть обращения, но её готовые операторы не могут их получить: причину покажет `quorumcall agent list --queue { $queue }`
 alarm-queue-unserved = в очереди { $queue } есть обращения, но нет операторов на смене: переведите операторов в состояние готовности или добавьте других
 alarm-remedy-install-ca-key = скопируйте ключ центра сертификации на узел с голосом как authority.pem
 alarm-remedy-issue-offline = выполните `quorumcall node issue --authority ca.pem --principal { $principal } --endpoint NODE --out FILE`

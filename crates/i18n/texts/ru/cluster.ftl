@@ -20,6 +20,7 @@ alarm-shelved-remaining = ещё { $left }
 drain-deadline-passed = срок истёк
 drain-expired-unhealthy = СРОК ДЕЙСТВИЯ ИСТЁК, но площадка неисправна: она остаётся выведенной из работы
 drain-expires = конец действия: { $time }
+drain-off-duty = операторы сняты со смены
 drain-then-callbacks = ожидающие обращения тогда станут обратными звонками
 drain-then-disconnect = разговоры тогда будут прерваны
 island-ambiguous = в автономном режиме работает несколько узлов

@@ -152,6 +152,7 @@ console-event-restored = восстановлена резервная копи�
 console-event-resumed = продолжение работы после восстановления
 console-event-routing-restored = возврат маршрутизации { $object }
 console-event-site-declared-lost = объявление потери { $object }
+console-event-site-off-duty = снятие со смены операторов { $object }
 console-event-site-returned = возврат в работу { $object }
 console-explain-usage = введите `explain КОД` с кодом ошибки
 console-feed-local-node = локальный узел

@@ -220,6 +220,7 @@ console-key-copy = копировать
 console-key-copy-all = копировать всё
 console-key-copy-all-help = Копировать все этапы со временем как таблицу Markdown
 console-key-copy-help = Копировать имя строки; ещё раз — следующее поле. Текст копируется целиком
+console-key-off-duty = снять со смены
 console-key-declare-lost = объявить сбой
 console-key-demote = забрать голос
 console-key-down = вниз

@@ -48,6 +48,7 @@ alarm-node-inbound-blocked = інші вузли не можуть з’єдна
 alarm-node-unreachable = вузол { $node } ({ $site }) недоступний
 alarm-queue-below-target = рівень обслуговування черги { $queue } нижчий за цільовий: { $percent } % за { $seconds } с (останні 15 хв)
 alarm-queue-long-wait = найдовше очікування в черзі { $queue } перевищує { $seconds } с
+alarm-queue-blocked = у черзі { $queue } є звернення, але її готові оператори не можуть їх отримати: причину покаже `quorumcall agent list --queue { $queue }`
 alarm-queue-unserved = у черзі { $queue } є звернення, але немає операторів на зміні: переведіть операторів у стан готовності або додайте інших
 alarm-remedy-install-ca-key = скопіюйте ключ центру сертифікації на вузол із голосом як authority.pem
 alarm-remedy-issue-offline = виконайте `quorumcall node issue --authority ca.pem --principal { $principal } --endpoint NODE --out FILE`

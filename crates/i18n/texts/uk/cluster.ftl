@@ -20,6 +20,7 @@ alarm-shelved-remaining = ще { $left }
 drain-deadline-passed = строк минув
 drain-expired-unhealthy = СТРОК ДІЇ МИНУВ, але майданчик несправний: він лишається виведеним з роботи
 drain-expires = кінець дії: { $time }
+drain-off-duty = операторів знято зі зміни
 drain-then-callbacks = звернення, що очікують, тоді стануть зворотними дзвінками
 drain-then-disconnect = розмови тоді буде розірвано
 island-ambiguous = в автономному режимі працює кілька вузлів

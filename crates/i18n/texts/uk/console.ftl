@@ -152,6 +152,7 @@ console-event-restored = відновлено резервну копію від
 console-event-resumed = продовження роботи після відновлення
 console-event-routing-restored = повернення маршрутизації { $object }
 console-event-site-declared-lost = оголошення втрати { $object }
+console-event-site-off-duty = зняття зі зміни операторів { $object }
 console-event-site-returned = повернення в роботу { $object }
 console-explain-usage = введіть `explain КОД` із кодом помилки
 console-feed-local-node = локальний вузол

@@ -220,6 +220,7 @@ console-key-copy = копіювати
 console-key-copy-all = копіювати все
 console-key-copy-all-help = Копіювати всі етапи з часом як таблицю Markdown
 console-key-copy-help = Копіювати назву рядка; ще раз — наступне поле. Текст копіюється цілком
+console-key-off-duty = зняти зі зміни
 console-key-declare-lost = визнати збій
 console-key-demote = забрати голос
 console-key-down = вниз

@@ -8,7 +8,7 @@ use acd::ids::SiteId;
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum AgentLoss {
     None,
-    /// A site's agents log in at another site, where routing then counts them.
+    /// A site's agents log in at another site, where routing counts them below feature level 7.
     Sessions {
         from: SiteId,
         to: SiteId,

@@ -6,6 +6,7 @@
 //! | `agent_loss` | which agents remain? |
 //! | `coverage` | does every queue and skill keep an agent? |
 //! | `services` | does every channel keep a gateway? |
+//! | `resources` | does another site have each name, file and setting? |
 //! | `capacity` | do the remaining agents meet the targets? |
 //! | `fingerprint` | can a critical weakness have changed? |
 //!
@@ -15,6 +16,7 @@ mod agent_loss;
 mod capacity;
 mod coverage;
 mod fingerprint;
+mod resources;
 mod services;
 mod topology;
 
@@ -57,6 +59,8 @@ pub struct MatrixInputs<'a> {
     pub topology: &'a Topology,
     /// The monitored gateways.
     pub gateways: &'a [GatewayHealth],
+    /// The gateways' names, files and settings, with their sites.
+    pub resources: &'a [(SiteId, api::GatewayResource)],
     /// The site of each caller in an IVR flow. Such callers have no contact yet.
     pub ivr_callers: &'a [SiteId],
     /// Returns the data that only the given nodes have.
@@ -242,9 +246,10 @@ impl<'a> Matrix<'a> {
             failed.retain(|site| after.is_isolated(site));
         }
         let survivors = self.survivors(&failed);
+        let keeps_work_sites = self.inputs.board.supports_level(acd::level::WORK_SITES);
         let relocation = |from: &SiteId| {
             let to = (*survivors.sites.first()?).clone();
-            Some(AgentLoss::Sessions { from: from.clone(), to })
+            (!keeps_work_sites).then(|| AgentLoss::Sessions { from: from.clone(), to })
         };
         let loss = match failure {
             Failure::Site(site) => relocation(site),
@@ -299,7 +304,9 @@ impl<'a> Matrix<'a> {
 
     /// Returns a weakness for each service and each kind of data that exists only at the failure.
     fn missing_duplicates(&self, failure: &Failure) -> Vec<api::Weakness> {
-        let mut missing = Vec::from_iter(services::stopped(&self.gateways, failure));
+        let stopped = services::stopped(&self.gateways, failure);
+        let unavailable = resources::lost(self.inputs.resources, failure, &stopped);
+        let mut missing = Vec::from_iter(stopped.into_iter().chain(unavailable));
         let lost = self.inputs.topology.members_up().filter(|member| failure.stops(member));
         let lost: Vec<_> = lost.map(|member| member.node).collect();
         if !lost.is_empty() {

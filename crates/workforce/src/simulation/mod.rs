@@ -16,6 +16,7 @@ use std::convert::Infallible;
 
 use acd::Centre;
 use acd::command::{AgentCommand, Command, ContactCommand, Enqueue, Submission, WorkCommand};
+use acd::config::{Phone, PhoneName};
 use acd::event::{ContactEvent, Event};
 use acd::ids::{AgentId, ContactId, OfferToken, QueueId, SessionEpoch, SiteId};
 use acd::record::Outcome;
@@ -24,6 +25,7 @@ use acd::reply::Reply;
 use acd::text::Label;
 use acd::time::{LogTime, Millis};
 
+pub(crate) use self::model::is_out_of_service;
 pub use self::model::{Model, Sandbox};
 use crate::shift::Shift;
 use crate::visit::{Demand, Visit, VisitEnd};
@@ -231,6 +233,14 @@ impl<'a> Simulation<'a> {
                 }
             }
         };
+        let centre = &self.sandbox.centre;
+        if centre.tables().site(centre.agent(agent)?.session?.site).id() != site {
+            // On a shift away from home, the agent uses a desk phone at that site.
+            let phone =
+                Some(Phone { name: PhoneName::new(agent.as_str()).ok()?, site: site.clone() });
+            let agent = agent.clone();
+            self.submit_as_desktop(AgentCommand::UsePhone { agent, epoch, phone, alone: false })?;
+        }
         self.sessions.insert(agent, AgentSession { epoch, site, open_shifts });
         self.submit_as_desktop(AgentCommand::Ready { agent: agent.clone(), epoch })
     }

@@ -68,8 +68,7 @@ impl Model {
     /// same order.
     pub(crate) fn on_duty(board: &Board) -> (Self, Vec<&Agent>) {
         let is_on_duty = |agent: &&Agent| {
-            let site = agent.live_session().map(|session| board.site(session.site));
-            site.is_some_and(|site| !site.state.is_out())
+            agent.live_session().is_some_and(|session| !is_out_of_service(board, session))
                 && agent.presence == Presence::Ready
                 && agent.pending.is_none()
         };
@@ -92,6 +91,11 @@ impl Model {
     pub fn queues_of(&self, agent: &AgentConfig) -> Vec<usize> {
         agent.queues.iter().filter_map(|served| self.position(&served.queue)).collect()
     }
+}
+
+/// Returns whether a session's agent is off duty, or connected through a site that is out of service.
+pub(crate) fn is_out_of_service(board: &Board, session: acd::agent::Session) -> bool {
+    board.site(session.host).state.is_out() || board.site(session.site).is_off_duty()
 }
 
 /// A private centre with a [`Model`]'s configuration. Each simulation runs on a copy.

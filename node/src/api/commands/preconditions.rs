@@ -78,7 +78,11 @@ impl<RT: AsyncRuntime> AdministrationService<RT> {
     /// Returns `None` if the command is not such a drain, or if this node can tell that it will be
     /// rejected.
     fn required_leader_transfer(&self, drain: &Submission) -> Option<LeaderChoice> {
-        let Command::Site(SiteCommand::Drain { site: id, expected, .. }) = &drain.command else {
+        let Command::Site(
+            SiteCommand::Drain { site: id, expected, .. }
+            | SiteCommand::DrainOffDuty { site: id, expected, .. },
+        ) = &drain.command
+        else {
             return None;
         };
         let leader = self.leadership.leader()?;

@@ -101,7 +101,7 @@ fn targets(
 
     let is_ready = |agent: &Agent| {
         let session = agent.live_session();
-        let in_service = session.is_some_and(|at| board.site(at.site).state.takes_offers());
+        let in_service = session.is_some_and(|at| at.is_in_service(|site| board.site(site)));
         in_service && agent.open_media() != Media::NONE
     };
     let load = own_row.map(Agent::load).unwrap_or_default();

@@ -13,6 +13,7 @@ use super::{
 };
 use crate::streams::desktop_view;
 use crate::streams::outbox::Outbox;
+use crate::streams::sections::StaleSections;
 
 // -- Sessions -----------------------------------------------------------------------------------
 
@@ -139,6 +140,21 @@ pub(in crate::streams) struct SessionGuard {
 impl SessionGuard {
     pub(in crate::streams) fn epoch(&self) -> SessionEpoch {
         self.epoch
+    }
+
+    /// Returns a future that sends the session its changed sections once entry `index` is applied.
+    pub(in crate::streams) fn refresh_sections_at(
+        &self,
+        index: u64,
+    ) -> impl Future<Output = ()> + Send + use<> {
+        let (connections, agent) = (self.connections.clone(), self.agent.clone());
+        async move {
+            if connections.state.wait_applied(index).await.is_ok() {
+                let mut routes = connections.table();
+                let view = connections.state.view();
+                routes.sync_sections(&connections, &view, &agent, StaleSections::All);
+            }
+        }
     }
 
     /// Records that the cluster already knows that the session has ended.

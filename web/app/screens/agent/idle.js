@@ -5,8 +5,9 @@ import {isolate} from '../../core/format.js'
 import {t} from '../../core/i18n.js'
 import {keyHint} from '../../core/shortcuts.js'
 import {lazy} from './lazy.js'
-import {presenceStatus} from './model.js'
+import {blockLabel, presenceStatus} from './model.js'
 import {announcementSource} from './notices.js'
+import {describeBlock, offerBlock} from './offer-block.js'
 import {canRing} from './ring.js'
 
 /** @typedef {import('./workspace.js').Workspace} Workspace */
@@ -46,6 +47,8 @@ function summary(workspace, unservedQueue) {
   const presence = workspace.session.state?.presence
   if (!presence) return offlineSummary(workspace)
   const cause = statusCause(workspace, presence)
+  const [block, obstacle] = [offerBlock(workspace), describeBlock(workspace)]
+  if (presence.state === 'ready' && block) return {tone: 'warn', title: blockLabel(block), details: [obstacle]}
   if (presence.state === 'ready') {
     return {
       tone: 'good',
@@ -60,7 +63,8 @@ function summary(workspace, unservedQueue) {
   })
   action.append(keyHint('Alt+R'))
   const need = unservedQueue ? t('agent-queue-unserved', {queue: isolate(unservedQueue)}) : ''
-  return {tone: presenceStatus(presence, []).tone, title: t('agent-not-receiving'), details: [cause, need], action}
+  const details = [cause, obstacle, need]
+  return {tone: presenceStatus(presence, []).tone, title: t('agent-not-receiving'), details, action}
 }
 
 export class IdleView {

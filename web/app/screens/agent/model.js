@@ -13,6 +13,7 @@ import {describeChoices, ivrPathOf} from '../reports/ivr-choices.js'
  * }} Contact `since` and `ends` bound the current state, by the browser's clock.
  * @typedef {{reason: string | null, reason_kind: string | null, set_by?: string | null}} Reason
  * @typedef {Reason & {state: string, since?: string | null}} Presence
+ * @typedef {{cause: string, site: string | null, total: boolean}} OfferBlock What keeps offers from the agent.
  * @typedef {{id: string, text: string, posted_by: string, posted_at: string | null}} Announcement
  * @typedef {{
  *   contact: string, last_seq: number, last_customer_seq: number, read_seq: number, deliveries: number,
@@ -24,7 +25,7 @@ import {describeChoices, ivrPathOf} from '../reports/ivr-choices.js'
  * @typedef {{
  *   presence: Presence, pending: Reason | null, closed_media: string[], contacts: Contact[], through?: string | null,
  *   outages?: Record<string, string>, island?: string | null, announcements?: Announcement[], session?: number,
- *   conversations?: ConversationStatus[],
+ *   conversations?: ConversationStatus[], availability?: {block: OfferBlock | null},
  * }} SessionState `through` is the site of the node that holds the session, and `session` its epoch.
  * @typedef {{
  *   state?: SessionState, gateway?: string, city?: string, lost?: number, over?: string, by?: string | null,
@@ -148,8 +149,18 @@ export function contactStatus({state, channel, confirmed}, isPreview = false) {
 /** The not-ready reason of a softphone that has lost its microphone. */
 export const NO_MICROPHONE = 'no-microphone'
 
-/** Returns the label and tone of the agent's presence. @param {Presence} presence @param {Code[]} reasons */
-export function presenceStatus({state, reason, reason_kind: kind}, reasons) {
+/** Names the offers that a block keeps from the agent. @param {OfferBlock} block */
+export function blockLabel({cause, total}) {
+  if (total) return t('agent-no-offers')
+  return cause.startsWith('site-') ? t('agent-local-only') : t('agent-no-calls')
+}
+
+/**
+ * Returns the label and tone of the agent's presence.
+ * @param {Presence} presence @param {Code[]} reasons @param {OfferBlock | null} [block]
+ */
+export function presenceStatus({state, reason, reason_kind: kind}, reasons, block) {
+  if (state === 'ready' && block) return {label: blockLabel(block), tone: 'warn'}
   if (state === 'ready') return {label: t('agent-available'), tone: 'good'}
   if (state === 'unreachable') return {label: t('agent-unreachable'), tone: 'bad'}
   const isBreak = (kind === 'said' || kind === 'supervisor') && reason !== NO_MICROPHONE

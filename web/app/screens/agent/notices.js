@@ -7,6 +7,7 @@ import {h, patch} from '../../core/dom.js'
 import {formatRecent, isolate, joinParts} from '../../core/format.js'
 import {t} from '../../core/i18n.js'
 import {channelName, customerName} from './model.js'
+import {describeBlock, offerBlock} from './offer-block.js'
 
 /**
  * @typedef {import('./model.js').Announcement} Announcement
@@ -51,6 +52,7 @@ export class Notices {
     const banners = [
       this.workspace.phone.softphone?.banners(),
       this.#outage(),
+      this.#offerBlock(),
       ...this.#closedMedia(),
       ...this.#reassignments(),
       ...this.announcements(false).map(one => this.#announcement(one)),
@@ -95,6 +97,14 @@ export class Notices {
       other &&
       banner({key: 'outage', tone: 'warn', title: t('agent-site-down', {site: isolate(site), other: isolate(other)})})
     )
+  }
+
+  /** The idle view explains a block itself, and the causes that are left out have their own banners. */
+  #offerBlock() {
+    const {workspace} = this
+    const isReported = ['disconnected', 'missed-offers', 'no-softphone'].includes(offerBlock(workspace)?.cause ?? '')
+    const title = workspace.interactions.length > 0 && !isReported && describeBlock(workspace)
+    return title ? banner({key: 'block', tone: 'warn', title}) : null
   }
 
   #closedMedia() {

@@ -9,6 +9,7 @@ import {openSearch} from './customer-pane.js'
 import {statusCause} from './idle.js'
 import {lazy} from './lazy.js'
 import {contactStatus, mostUrgent, presenceStatus, withDigits} from './model.js'
+import {offerBlock} from './offer-block.js'
 import {bind} from './shortcuts.js'
 import {timer} from './timer.js'
 
@@ -149,7 +150,7 @@ export class Toolbar {
 
     const {reasons} = workspace.choices
     const status = state
-      ? presenceStatus(state.presence, reasons)
+      ? presenceStatus(state.presence, reasons, offerBlock(workspace))
       : {label: over ? t('agent-offline') : t('agent-connecting'), tone: 'neutral'}
     const contact = mostUrgent(state?.contacts ?? [])
     const isPreview = workspace.interactions.some(it => it.contact === contact && it.isPreview)

@@ -1,8 +1,11 @@
 /** Groups and labels the states of agents. */
-import {nameOf, t} from '../../core/i18n.js'
+import {hasMessage, nameOf, t} from '../../core/i18n.js'
 
 /**
- * @typedef {{state: string, site?: string | null, reason?: string | null, reason_kind?: string | null}} Activity
+ * @typedef {{
+ *   state: string, site?: string | null, host?: string | null, reason?: string | null, reason_kind?: string | null,
+ *   offer_block?: {cause: string, total: boolean} | null,
+ * }} Activity
  * @typedef {{id: string, name: string, names?: Record<string, string>}} ReasonCode
  */
 
@@ -29,16 +32,18 @@ const CONTACT_STATES = ['talking', 'writing', 'connecting', 'ringing', 'on-hold'
 const AUTOMATIC_REASONS = ['phone-off', 'other-call', 'logged-in']
 
 /**
- * Returns an agent's group. An agent who is ready at a site that is out of service gets no contacts.
+ * Returns an agent's group. A ready agent gets no contacts while blocked, or connected through a site that is out of
+ * service.
  * @param {Activity} agent
  * @param {{site: string, state: string}[]} [sites]
  * @returns {AgentGroup}
  */
-export function agentGroup({state, site, reason_kind: kind}, sites = []) {
+export function agentGroup({state, site, host, reason_kind: kind, offer_block: block}, sites = []) {
   if (CONTACT_STATES.includes(state)) return 'on-contact'
   if (state === 'wrap-up' || state === 'unreachable' || state === 'offline') return state
   if (state === 'ready') {
-    return sites.some(other => other.site === site && other.state !== 'active') ? 'out-of-service' : 'available'
+    const isOut = block?.total || sites.some(other => other.site === (host ?? site) && other.state !== 'active')
+    return isOut ? 'out-of-service' : 'available'
   }
   if (kind === 'rona') return 'missed'
   return kind === 'said' || kind === 'supervisor' ? 'break' : 'not-ready'
@@ -55,6 +60,8 @@ export const groupStatus = group => ({group, tone: TONES[group], label: t(`statu
 export function agentStatus(agent, {sites, reasons = []}) {
   const status = groupStatus(agentGroup(agent, sites))
   if (status.group === 'on-contact') return {...status, label: t(`status-activity-${agent.state}`)}
+  const cause = agent.state === 'ready' && agent.offer_block?.cause
+  if (cause && hasMessage(`status-block-${cause}`)) return {...status, tone: 'warn', label: t(`status-block-${cause}`)}
   if (status.group === 'break' && agent.reason) {
     const code = reasons.find(({id}) => id === agent.reason)
     return {...status, label: code ? nameOf(code) : agent.reason}

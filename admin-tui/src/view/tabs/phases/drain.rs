@@ -43,7 +43,7 @@ pub(super) fn phases(
     let drained = |remark: &str| {
         phase("drained", progress.drained_ms, &tr!("site-is-in-state", site, state), remark)
     };
-    let (engaged, waiting) = (row.engaged, row.waiting);
+    let (engaged, waiting) = (row.drain_work, row.waiting);
     let drained = match is_drained {
         true => drained("").reached(),
         false => drained(&tr!("console-drain-progress", count = waiting, engaged)),
@@ -70,7 +70,7 @@ pub(super) fn phases(
 pub(in crate::view) fn state(row: &SiteRow) -> (String, Tone) {
     let (site, state) = (&row.id, row.state_text());
     let line = tr!("site-is-in-state", site, state);
-    let (engaged, waiting) = (row.engaged, row.waiting);
+    let (engaged, waiting) = (row.drain_work, row.waiting);
     match row.state {
         "draining" => {
             let left = tr!("console-drain-phase-remaining", engaged);

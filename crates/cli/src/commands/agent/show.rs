@@ -57,7 +57,7 @@ impl Printable for AgentDetails {
     fn table(&self) -> String {
         let agent = &self.agent;
         let now_ms = self.freshness.now_ms;
-        let session = match (&agent.site, agent.node) {
+        let session = match (agent.host.as_ref().or(agent.site.as_ref()), agent.node) {
             (Some(site), Some(node)) => tr!("agent-show-session", site, node),
             _ => tr!("word-none").into(),
         };

@@ -70,14 +70,16 @@ pub(super) fn run_action(
     // An older cluster cannot rescue callers, but its site must still be declared lost.
     let action = match (1..level::CONTINUITY).contains(&feature_level) {
         true => SiteAction::DeclareLost { rescue: false },
-        false => action,
+        false => action.supported_by(&found),
     };
     // Preview the deadline as if it were now, since future calls are unknown.
     let command = action.with_deadline(DEADLINE_MIN).command(site.clone(), found.revision);
     let forecast = Preview::request_with_horizon(&conversation, [&command], DEADLINE_MIN);
     let mut plan =
         SitePlan::new(site, action, freshness, found, leaves_callbacks, forecast.as_ref());
-    if matches!(action, SiteAction::Drain { .. } | SiteAction::Failover { .. }) {
+    if matches!(action, SiteAction::Drain { .. } | SiteAction::Failover { .. })
+        && plan.scenario == impact::ImpactScenario::WithoutSite
+    {
         plan.consequences.extend(prediction_without(&conversation, site.as_str()));
     }
     if matches!(action, SiteAction::DeclareLost { rescue: true })
@@ -89,7 +91,8 @@ pub(super) fn run_action(
     let proposal = Proposal {
         text: plan.text(),
         failed_precondition: stale.or_else(|| plan.failed_precondition()),
-        confirmation: Confirmation::Name { name: site.to_string(), action: action.verb_phrase() },
+        confirmation: Confirmation::Name { name: site.to_string(), action: action.verb_phrase() }
+            .unless_rejected(forecast.as_ref()),
         needs_reason: action.needs_reason(),
         report: SiteOperationReport { plan, outcome: Outcome::planned(), state: None },
     };

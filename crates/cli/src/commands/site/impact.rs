@@ -23,6 +23,8 @@ pub(crate) enum ImpactScenario {
     WithoutSite,
     /// The site's agents receive offers again.
     WithSite,
+    /// The site's agents work through other sites.
+    Maintenance,
 }
 
 /// The current state of a site, and the impact of losing it.
@@ -65,6 +67,49 @@ pub(crate) struct ImpactReport {
     pub queues: Vec<QueueImpact>,
     /// The state of the quorum if the site were lost.
     pub quorum: Quorum,
+    /// What depends on the site's servers. `None` below feature level 7.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub servers: Option<ServerUse>,
+}
+
+/// The agents and contacts that a drain for maintenance affects.
+#[derive(Clone, Debug, Serialize)]
+pub(crate) struct ServerUse {
+    /// Connected sessions on the site's nodes.
+    pub sessions: u32,
+    /// Logged-in agents with desk phones on the site's PBX.
+    pub desk_phones: u32,
+    /// The contacts that a drain waits for, by stage.
+    pub offered: u32,
+    pub talking: u32,
+    pub wrapping_up: u32,
+    /// Whether another site can take the sessions.
+    pub has_other_host: bool,
+    /// The queues in which only the agents of `desk_phones` take calls.
+    pub queues_without_phones: Vec<String>,
+}
+
+impl ServerUse {
+    fn of(usage: wire::ServerUse) -> Self {
+        let wire::ServerUse {
+            sessions,
+            desk_phones,
+            offered,
+            talking,
+            wrapping_up,
+            has_other_host,
+            queues_without_phones,
+        } = usage;
+        Self {
+            sessions,
+            desk_phones,
+            offered,
+            talking,
+            wrapping_up,
+            has_other_host,
+            queues_without_phones,
+        }
+    }
 }
 
 #[derive(Clone, Debug, Serialize)]
@@ -108,9 +153,9 @@ pub(crate) struct Quorum {
 /// The remaining work at a drained site.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub(crate) struct DrainProgress {
-    offered: u32,
-    talking: u32,
-    wrapping_up: u32,
+    pub offered: u32,
+    pub talking: u32,
+    pub wrapping_up: u32,
     waiting: u32,
     leader: Option<u64>,
     leader_site: Option<String>,
@@ -150,6 +195,7 @@ impl ImpactReport {
             queues,
             quorum,
             load_back_per_mille,
+            servers,
         } = impact;
         let word = labels::site_state(state.as_ref());
         let returns_ms = match state.and_then(|state| state.state) {
@@ -194,16 +240,28 @@ impl ImpactReport {
             load_back: load_back_per_mille.or(load_then_per_mille).map(fraction),
             queues: queues.into_iter().map(QueueImpact::of).collect(),
             quorum,
+            servers: servers.map(ServerUse::of),
         };
         Ok((freshness, impact))
     }
 
     /// Returns the progress of a drain.
     pub(crate) fn progress(&self) -> DrainProgress {
+        self.work(ImpactScenario::Maintenance)
+    }
+
+    /// Returns the work at stake in `scenario`: that on the site's servers, or that of its agents.
+    pub(crate) fn work(&self, scenario: ImpactScenario) -> DrainProgress {
+        let (offered, talking, wrapping_up) = match &self.servers {
+            Some(it) if scenario == ImpactScenario::Maintenance => {
+                (it.offered, it.talking, it.wrapping_up)
+            }
+            _ => (self.offered, self.talking, self.wrapping_up),
+        };
         DrainProgress {
-            offered: self.offered,
-            talking: self.talking,
-            wrapping_up: self.wrapping_up,
+            offered,
+            talking,
+            wrapping_up,
             waiting: self.waiting,
             leader: self.quorum.leader,
             leader_site: self.quorum.leader_site.clone(),
@@ -215,6 +273,7 @@ impl ImpactReport {
         let then = match scenario {
             ImpactScenario::WithoutSite => self.load_then,
             ImpactScenario::WithSite => self.load_back,
+            ImpactScenario::Maintenance => self.load_now,
         };
         let unreachable_note =
             if self.silent { format!(", {}", tr!("state-unreachable")) } else { String::new() };
@@ -222,7 +281,7 @@ impl ImpactReport {
             .fact("state", format!("{}{unreachable_note}", localise_static(self.state)))
             .fact("revision", self.revision.to_string())
             .fact("site agents", self.agents.describe())
-            .fact("site contacts", self.progress().remaining_text())
+            .fact("site contacts", self.work(scenario).remaining_text())
             .fact("also affected", tr!("site-ingress-contacts", count = self.cut_off))
             .fact("load", format!("{} → {}", format_load(self.load_now), format_load(then)))
             .fact("quorum", self.quorum.describe())
@@ -247,6 +306,8 @@ impl ImpactReport {
         let agents_left = match scenario {
             ImpactScenario::WithoutSite => right("LEFT"),
             ImpactScenario::WithSite => right("LEFT").machine_only(),
+            // The queues keep their agents.
+            ImpactScenario::Maintenance => return String::new(),
         };
         let mut table = Table::new([
             left("QUEUE"),
@@ -265,7 +326,7 @@ impl ImpactReport {
             let (at_site, elsewhere) = (&queue.agents_there, &queue.agents_elsewhere);
             let (free, after) = match scenario {
                 ImpactScenario::WithoutSite => (elsewhere.free, queue.load_then),
-                ImpactScenario::WithSite => {
+                ImpactScenario::WithSite | ImpactScenario::Maintenance => {
                     (elsewhere.free + at_site.free + at_site.out_of_service, queue.load_back)
                 }
             };

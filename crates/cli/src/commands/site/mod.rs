@@ -47,8 +47,9 @@ pub enum SiteVerb {
     List(ReadArgs),
     /// Show a site and the progress of its drain.
     Show(SiteShowArgs),
-    /// Stop routing to a site and let its current contacts finish.
+    /// Take a site's servers out of service for maintenance.
     ///
+    /// Sessions move to other sites, and the site's agents keep working unless you add --off-duty.
     /// The drain continues after this command exits. Conversations are never disconnected without
     /// --force.
     Drain(SiteDrainArgs),
@@ -92,6 +93,9 @@ pub struct SiteDrainArgs {
     /// Site, confirmation and reason.
     #[command(flatten)]
     pub plan: SitePlanArgs,
+    /// Also stop offering contacts to the site's agents, wherever they are logged in.
+    #[arg(long)]
+    pub off_duty: bool,
     /// Time until pending offers at the site are withdrawn and their contacts requeued: 1s to 400d.
     #[arg(long, value_name = "DURATION", default_value = "10m", value_parser = parse_duration)]
     pub deadline: Millis,
@@ -115,6 +119,9 @@ pub struct SiteFailoverArgs {
     /// Site, confirmation and reason.
     #[command(flatten)]
     pub plan: SitePlanArgs,
+    /// Also stop offering contacts to the site's agents, wherever they are logged in.
+    #[arg(long, conflicts_with = "unplanned")]
+    pub off_duty: bool,
     /// Declare a site lost when none of its nodes is reachable, so that offers to its agents are
     /// withdrawn immediately.
     #[arg(long)]
@@ -161,20 +168,27 @@ impl Noun for SiteVerb {
                     .map(CommandOutput::from);
             }
             Self::Drain(args) => {
-                let SiteDrainArgs { plan, deadline, expiry, callback, force, wait } = args;
+                let SiteDrainArgs { plan, off_duty, deadline, expiry, callback, force, wait } =
+                    args;
                 let (deadline, expiry) = (*deadline, *expiry);
-                let action =
-                    SiteAction::Drain { deadline, expiry, callback: *callback, force: *force };
+                let action = SiteAction::Drain {
+                    deadline,
+                    expiry,
+                    callback: *callback,
+                    force: *force,
+                    off_duty: *off_duty,
+                };
                 (plan, action, *wait)
             }
             Self::CancelDrain(plan) => (plan, SiteAction::CancelDrain, false),
             Self::Failover(SiteFailoverArgs { plan, unplanned: true, no_callback, .. }) => {
                 (plan, SiteAction::DeclareLost { rescue: !no_callback }, false)
             }
-            Self::Failover(SiteFailoverArgs { plan, unplanned: false, wait, .. }) => {
+            Self::Failover(SiteFailoverArgs { plan, unplanned: false, off_duty, wait, .. }) => {
                 let action = SiteAction::Failover {
                     deadline: FAILOVER_DEADLINE,
                     expiry: DEFAULT_CORDON_EXPIRY,
+                    off_duty: *off_duty,
                 };
                 (plan, action, *wait)
             }

@@ -6,7 +6,7 @@ use acd::time::Millis;
 use i18n::{localise_static, tr};
 use serde::Serialize;
 
-use super::impact::{ImpactReport, ImpactScenario};
+use super::impact::{ImpactReport, ImpactScenario, ServerUse};
 use crate::change::plan::{Plan, Precondition, format_outline};
 use crate::change::preview::{Preview, describe_offered, preview_caveat};
 use crate::failure::{ErrorCode, Failure};
@@ -16,12 +16,12 @@ use crate::text::sanitise;
 /// A change of a site's state.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum SiteAction {
-    /// The site gets no new work, and finishes what it has.
-    Drain { deadline: Millis, expiry: Millis, callback: bool, force: bool },
+    /// The site's servers get no new work. With `off_duty`, neither do its agents.
+    Drain { deadline: Millis, expiry: Millis, callback: bool, force: bool, off_duty: bool },
     /// Cancels a drain.
     CancelDrain,
     /// A drain with a short deadline, before the site is shut down.
-    Failover { deadline: Millis, expiry: Millis },
+    Failover { deadline: Millis, expiry: Millis, off_duty: bool },
     /// Declares the site lost. If `rescue` is set, its callers are called back.
     DeclareLost { rescue: bool },
     /// Returns the site to service.
@@ -42,6 +42,9 @@ pub(super) struct SitePlan {
     pub consequences: Vec<String>,
     /// The site's current state and the impact of losing it.
     pub impact: ImpactReport,
+    /// What the operation does to the site's agents.
+    #[serde(skip)]
+    pub scenario: ImpactScenario,
 }
 
 impl SiteAction {
@@ -72,25 +75,49 @@ impl SiteAction {
     }
 
     /// Replaces the deadline, if the action has one.
-    pub(super) fn with_deadline(self, deadline: Millis) -> Self {
+    pub(super) fn with_deadline(mut self, new: Millis) -> Self {
+        if let Self::Drain { deadline, .. } | Self::Failover { deadline, .. } = &mut self {
+            *deadline = new;
+        }
+        self
+    }
+
+    /// Adapts the action to a cluster below feature level 7, whose only drain takes agents off duty.
+    pub(super) fn supported_by(mut self, impact: &ImpactReport) -> Self {
+        if let Self::Drain { off_duty, .. } | Self::Failover { off_duty, .. } = &mut self {
+            *off_duty &= impact.servers.is_some();
+        }
+        self
+    }
+
+    fn is_off_duty(self) -> bool {
+        matches!(self, Self::Drain { off_duty: true, .. } | Self::Failover { off_duty: true, .. })
+    }
+
+    fn scenario(self, impact: &ImpactReport) -> ImpactScenario {
+        let can_move = impact.servers.as_ref().is_some_and(|servers| servers.has_other_host);
         match self {
-            Self::Drain { expiry, callback, force, .. } => {
-                Self::Drain { deadline, expiry, callback, force }
+            Self::CancelDrain | Self::Return => ImpactScenario::WithSite,
+            Self::Drain { .. } | Self::Failover { .. } if can_move && !self.is_off_duty() => {
+                ImpactScenario::Maintenance
             }
-            Self::Failover { expiry, .. } => Self::Failover { deadline, expiry },
-            Self::CancelDrain | Self::DeclareLost { .. } | Self::Return => self,
+            _ => ImpactScenario::WithoutSite,
         }
     }
 
     pub(super) fn command(self, site: SiteId, revision: u64) -> Command {
         let expected = Some(Revision(revision));
         let command = match self {
-            Self::Drain { deadline, expiry, callback, force } => {
+            Self::Drain { deadline, expiry, callback, force, off_duty: false } => {
                 SiteCommand::Drain { site, deadline, expiry, callback, force, expected }
             }
-            Self::Failover { deadline, expiry } => {
-                let (callback, force) = (false, false);
-                SiteCommand::Drain { site, deadline, expiry, callback, force, expected }
+            Self::Drain { deadline, expiry, callback, force, off_duty: true } => {
+                SiteCommand::DrainOffDuty { site, deadline, expiry, callback, force, expected }
+            }
+            Self::Failover { deadline, expiry, off_duty } => {
+                let drain =
+                    Self::Drain { deadline, expiry, callback: false, force: false, off_duty };
+                return drain.command(site, revision);
             }
             Self::CancelDrain => SiteCommand::CancelDrain { site, expected },
             Self::DeclareLost { rescue: false } => SiteCommand::DeclareLost { site, expected },
@@ -128,6 +155,7 @@ impl SitePlan {
                 hands_over_callbacks,
                 preview,
             ),
+            scenario: action.scenario(&impact),
             impact,
         }
     }
@@ -192,10 +220,7 @@ impl Plan for SitePlan {
     fn text(&self) -> String {
         let outline = format_outline(&self.preconditions, &self.consequences);
         let mut facts = PropertyList::default();
-        let compared = match self.action {
-            "cancel-drain" | "return" => ImpactScenario::WithSite,
-            _ => ImpactScenario::WithoutSite,
-        };
+        let compared = self.scenario;
         self.impact.add_properties(&mut facts, compared);
         format!(
             "{}\n{outline}\n{}\n{}\n{}",
@@ -304,10 +329,11 @@ fn consequences(
     forecast: Option<&Preview>,
 ) -> Vec<String> {
     let leads = impact.quorum.leader_site.as_deref() == Some(site);
+    let scenario = action.scenario(impact);
     let mut all = Vec::new();
     match action {
-        SiteAction::Drain { deadline, expiry, callback, force } => {
-            all.extend(drain_consequences(impact, leads, deadline, expiry));
+        SiteAction::Drain { deadline, expiry, callback, force, .. } => {
+            all.extend(drain_consequences(action, impact, leads, deadline, expiry));
             if callback {
                 all.push(tr!(
                     "site-effect-callbacks",
@@ -317,14 +343,14 @@ fn consequences(
             all.push(match force {
                 true => tr!(
                     "site-effect-disconnect",
-                    talking = impact.talking,
-                    wrapping_up = impact.wrapping_up
+                    talking = impact.work(scenario).talking,
+                    wrapping_up = impact.work(scenario).wrapping_up
                 ),
                 false => tr!("site-effect-conversations-continue").into(),
             });
         }
-        SiteAction::Failover { deadline, expiry } => {
-            all.extend(drain_consequences(impact, leads, deadline, expiry));
+        SiteAction::Failover { deadline, expiry, .. } => {
+            all.extend(drain_consequences(action, impact, leads, deadline, expiry));
             let spared = tr!("site-effect-shut-down-when-drained");
             all.push(spared.into());
             all.push(tr!("site-effect-manual-return", site));
@@ -367,7 +393,9 @@ fn consequences(
     }
     all.extend(preview_caveat(forecast));
     if !gets_work {
-        all.extend(unserved_warnings(impact));
+        if scenario == ImpactScenario::WithoutSite {
+            all.extend(unserved_warnings(impact));
+        }
         all.extend(impact.quorum.drained_sites_warning());
         all.extend(impact.quorum.two_sites_warning());
     }
@@ -375,12 +403,16 @@ fn consequences(
 }
 
 fn drain_consequences(
+    action: SiteAction,
     impact: &ImpactReport,
     leads: bool,
     deadline: Millis,
     expiry: Millis,
 ) -> Vec<String> {
-    let mut all = vec![tr!("site-effect-routing-stops").to_owned()];
+    let mut all = match &impact.servers {
+        Some(servers) => effects_on_agents(action, impact.agents.logged_in(), servers),
+        None => vec![tr!("site-effect-routing-stops").to_owned()],
+    };
     if leads {
         let leader = match impact.quorum.answer_elsewhere {
             0 => tr!("site-effect-leader-stays"),
@@ -388,8 +420,32 @@ fn drain_consequences(
         };
         all.push(leader.into());
     }
-    all.push(tr!("site-effect-deadline", time = duration(deadline.0), offered = impact.offered));
+    let offered = impact.work(action.scenario(impact)).offered;
+    all.push(tr!("site-effect-deadline", time = duration(deadline.0), offered));
     all.push(tr!("site-effect-expiry", time = duration(expiry.0)));
+    all
+}
+
+/// Describes what a drain does to the site's `agents`, and to the sessions and phones on its servers.
+fn effects_on_agents(action: SiteAction, agents: u64, servers: &ServerUse) -> Vec<String> {
+    let ServerUse { sessions, desk_phones, .. } = *servers;
+    let mut all = match (action.is_off_duty(), servers.has_other_host) {
+        (true, _) => vec![tr!("site-effect-off-duty", agents)],
+        (false, true) => vec![tr!("site-effect-agents-continue").into()],
+        (false, false) => Vec::new(),
+    };
+    if !servers.has_other_host {
+        all.push(tr!("site-effect-sessions-stay", sessions));
+        return all;
+    }
+    all.push(tr!("site-effect-sessions-move", sessions));
+    if desk_phones > 0 {
+        all.push(tr!("site-effect-desk-phones", desk_phones));
+    }
+    if !servers.queues_without_phones.is_empty() {
+        let queues = servers.queues_without_phones.join(", ");
+        all.push(tr!("site-effect-queues-without-phones", queues));
+    }
     all
 }
 

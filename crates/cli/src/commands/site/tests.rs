@@ -228,6 +228,37 @@ fn drain_is_planned_executed_and_reported() {
 }
 
 #[test]
+fn drain_plan_states_what_happens_to_agents() {
+    let plan = |off_duty, has_other_host| {
+        let queues_without_phones = vec!["billing".to_owned()];
+        let servers = api::site_impact::ServerUse {
+            sessions: 7,
+            desk_phones: 2,
+            has_other_host,
+            queues_without_phones,
+            ..Default::default()
+        };
+        let (servers, quorum) = (Some(servers), Some(api::QuorumLeft::default()));
+        let impact = Some(api::SiteImpact { servers, quorum, ..Default::default() });
+        let response = api::GetSiteImpactResponse { freshness: Some(Default::default()), impact };
+        let (freshness, impact) = ImpactReport::of(response).expect("a complete response");
+        let action = SiteAction::Failover { deadline: Millis(1), expiry: Millis(2), off_duty };
+        let site = SiteId::new("kyiv").expect("a slug");
+        let command = action.supported_by(&impact).command(site.clone(), 1);
+        assert_eq!(matches!(command, Command::Site(SiteCommand::DrainOffDuty { .. })), off_duty);
+        plan::SitePlan::new(&site, action, freshness, impact, false, None).consequences.join("\n")
+    };
+    let maintenance = plan(false, true);
+    for part in ["keep working", "(7 now)", "(2 now)", "NO AGENTS REMAIN for calls in billing"] {
+        assert!(maintenance.contains(part), "{part}: {maintenance}");
+    }
+    assert!(!maintenance.contains("OVERLOAD"), "{maintenance}");
+    for (text, part) in [(plan(true, true), "wherever"), (plan(false, false), "NO OTHER SITE")] {
+        assert!(text.contains(part) && !text.contains("keep working"), "{text}");
+    }
+}
+
+#[test]
 fn dry_run_changes_nothing() {
     let node = TestNode::start();
     mark_suspect(&node);

@@ -165,7 +165,7 @@ pub(super) fn node() -> TestNode {
             capacity: Some(capacity.clone()),
             ..stored::AgentConfig::default()
         }),
-        session: Some(stored::Session { epoch: 5, node: 2, site: "lviv".into() }),
+        session: Some(stored::Session { epoch: 5, node: 2, site: "lviv".into(), host: None }),
         presence: Some(stored::Presence {
             presence: Some(stored::presence::Presence::NotReady(stored::NotReadyReason {
                 reason: Some(stored::not_ready_reason::Reason::Said("lunch".into())),

@@ -8,12 +8,14 @@ mod accounts;
 mod audit;
 mod backups;
 mod channels;
+mod drains;
 mod erasure;
 mod keys;
 mod mail_imports;
 mod nodes;
 mod rescue;
 mod setup;
+mod ssh_keys;
 
 use hyper::StatusCode;
 use schemars::JsonSchema;
@@ -60,12 +62,14 @@ pub(super) fn routes() -> Vec<Route> {
         audit::routes(),
         backups::routes(),
         channels::routes(),
+        drains::routes(),
         erasure::routes(),
         keys::routes(),
         mail_imports::routes(),
         nodes::routes(),
         rescue::routes(),
         setup::routes(),
+        ssh_keys::routes(),
     ];
     all.into_iter().flatten().collect()
 }

@@ -201,7 +201,7 @@ pub(in crate::api) fn status(board: &Board, scope: &Scope, agent: &Agent) -> api
         revision: agent.revision.0,
         presence: Some(presence_to_stored(&agent.presence)),
         pending: agent.pending.as_ref().map(not_ready_reason_to_stored),
-        session: session.map(|session| session_to_stored(session, board.site(session.site).id())),
+        session: session.map(|session| session_to_stored(session, |site| board.site(site).id())),
         moved: agent.moved.as_deref().map(temporary_move_to_stored),
         closed_media: media_to_stored(&agent.closed_media),
         activity_since_ms: activity_since.0,
@@ -216,6 +216,7 @@ pub(in crate::api) fn status(board: &Board, scope: &Scope, agent: &Agent) -> api
         set_by: setter.map(|setter| setter.to_string()),
         teams: teams(agent),
         options: agent_options_to_stored(&agent.options),
+        offer_block: board.offer_block(agent).map(crate::streams::offer_block_to_wire),
     }
 }
 

@@ -30,10 +30,15 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
             Viewer::Unscoped,
             request.linearizable,
             |centre, _| match centre.site(&id) {
-                Some(_) => Ok(centre.attached_only_at(&id)),
+                Some(_) => Ok((centre.attached_only_at(&id), centre.has_pbx(&id))),
                 None => Err(not_found_status("site", id.as_str())),
             },
-            move |board, _, isolated| board.site_impact(&site, &isolated).map(to_wire),
+            move |board, _, (isolated, has_pbx)| {
+                Some(to_wire(
+                    board.site_impact(&site, &isolated)?,
+                    board.server_use(&site, has_pbx),
+                ))
+            },
         );
         let (freshness, impact) = scan.await?;
         let quorum = remaining_quorum(&self.node, freshness.leader, id.as_str());
@@ -43,7 +48,23 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
     }
 }
 
-fn to_wire(impact: SiteImpact<'_>) -> api::SiteImpact {
+fn server_use_to_wire(usage: acd::board::ServerUse<'_>) -> wire::ServerUse {
+    wire::ServerUse {
+        sessions: usage.sessions,
+        desk_phones: usage.desk_phones,
+        offered: usage.offered,
+        talking: usage.talking,
+        wrapping_up: usage.wrapping_up,
+        has_other_host: usage.has_other_host,
+        queues_without_phones: usage
+            .queues_without_phones
+            .iter()
+            .map(ToString::to_string)
+            .collect(),
+    }
+}
+
+fn to_wire(impact: SiteImpact<'_>, servers: Option<acd::board::ServerUse<'_>>) -> api::SiteImpact {
     let SiteImpact {
         site,
         nodes: _,
@@ -79,6 +100,7 @@ fn to_wire(impact: SiteImpact<'_>) -> api::SiteImpact {
         load_back_per_mille: per_mille(load_back),
         queues: queues.into_iter().map(queue_to_wire).collect(),
         quorum: None,
+        servers: servers.map(server_use_to_wire),
     }
 }
 

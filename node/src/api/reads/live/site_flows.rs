@@ -13,7 +13,7 @@ use proto::api::v1 as api;
 /// in the number of sites.
 pub(super) const DESTINATIONS_MAX: usize = 8;
 
-/// Counts the logged-in agents within `scope` by the site of their session, for each home site.
+/// Counts the logged-in agents within `scope` by the site that carries their session, for each home site.
 pub(super) fn agents_by_home_site<'a>(
     board: &'a Board,
     scope: &Scope,
@@ -21,7 +21,7 @@ pub(super) fn agents_by_home_site<'a>(
     let mut counts = BTreeMap::<&SiteId, BTreeMap<&SiteId, api::AgentsAtSite>>::new();
     let logged_in = board.agents().filter(|agent| agent.presence != Presence::Offline);
     for agent in logged_in.filter(|agent| scope.has_agent(agent)) {
-        let site = board.works_at(agent);
+        let site = agent.session.map_or(agent.home_site(), |it| board.site(it.host).id());
         let count = counts.entry(agent.home_site()).or_default().entry(site).or_insert_with(|| {
             api::AgentsAtSite { site: site.to_string(), connected: 0, unreachable: 0 }
         });
