@@ -222,19 +222,29 @@ pub fn open_with_any(
     if passphrases.is_empty() {
         return Err(Unreadable::NoPassphrase);
     }
-    let (iterations, salt) = rest.split_first_chunk().ok_or(Unreadable::WrongPassphrase)?;
     let mut read_ahead = Vec::new();
     let first = (&mut file).take(ENCRYPTED_CHUNK_BYTES as u64 + 1).read_to_end(&mut read_ahead);
     let is_last = first.map_err(Unreadable::Io)? <= ENCRYPTED_CHUNK_BYTES;
+    // Every file has a complete header and a tag, whatever its passphrase.
+    let header = rest.split_first_chunk().filter(|_| read_ahead.len() >= MAX_TAG_LEN);
+    let (iterations, salt) = header.ok_or_else(|| Unreadable::Io(damaged()))?;
     let opens_first_part = |key: &LessSafeKey| {
         let mut part = read_ahead[..read_ahead.len().min(ENCRYPTED_CHUNK_BYTES)].to_vec();
         key.open_in_place(nonce(0, is_last), Aad::empty(), &mut part).is_ok()
     };
+    let mut is_damaged = false;
     let key = passphrases
         .iter()
         .filter_map(|passphrase| key(passphrase.as_ref(), u32::from_be_bytes(*iterations), salt))
-        .find(opens_first_part)
-        .ok_or(Unreadable::WrongPassphrase)?;
+        .inspect(|key| is_damaged |= starts_like_a_backup(key, &read_ahead))
+        .find(opens_first_part);
+    let Some(key) = key else {
+        return Err(if is_damaged {
+            Unreadable::Io(damaged())
+        } else {
+            Unreadable::WrongPassphrase
+        });
+    };
     Ok(Box::new(Decrypter {
         file,
         key,
@@ -243,6 +253,21 @@ pub fn open_with_any(
         number: 0,
         is_finished: false,
     }))
+}
+
+/// Returns whether `key` turns the start of a chunk into that of a backup or a manifest. This tells a
+/// damaged first chunk from a wrong passphrase, and authenticates nothing.
+fn starts_like_a_backup(key: &LessSafeKey, chunk: &[u8]) -> bool {
+    /// A manifest starts with the tag and length of its 32-byte key, which is followed by one of two tags.
+    const MANIFEST_START_BYTES: usize = 35;
+    [false, true].into_iter().any(|is_last| {
+        let mut start = chunk[..chunk.len().min(MANIFEST_START_BYTES)].to_vec();
+        // GCM is a stream cipher, so encrypting the ciphertext yields the plaintext.
+        let is_decrypted =
+            key.seal_in_place_separate_tag(nonce(0, is_last), Aad::empty(), &mut start).is_ok();
+        let is_manifest = matches!(start[..], [0x0a, 0x20, .., 0x12 | 0x1a]);
+        is_decrypted && (is_manifest || start.starts_with(&crate::backup::MAGIC))
+    })
 }
 
 struct Decrypter<R> {

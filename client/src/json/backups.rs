@@ -1,5 +1,6 @@
 //! The status of the automatic backups. Times are in ms since 1970.
 
+use acd::features::backups::limits::INTERVAL;
 use proto::api::v1 as api;
 use proto::stored::v1::backup_failure::Kind as FailureKind;
 use proto::stored::v1::{BackupReport, RecoveryKeyState};
@@ -17,12 +18,14 @@ pub struct BackupOverview {
     pub newest_ms: Option<u64>,
     /// The time by which today's backups will have been deleted. Null if no node takes backups.
     pub expire_by_ms: Option<u64>,
-    /// The recovery key. Null until a node with the CA key has reported.
+    /// The recovery key. Null until a node that has it has reported.
     pub key: Option<RecoveryKeyStatus>,
     /// The backups on each node's own disk.
     pub nodes: Vec<NodeBackups>,
     /// The off-site destination. Null if there is none.
     pub off_site: Option<OffSiteBackups>,
+    /// The former off-site destinations whose backups have not expired, oldest first.
+    pub former: Vec<FormerDestination>,
     /// Empty if the backups protect the centre.
     pub problems: Vec<BackupProblem>,
 }
@@ -49,7 +52,7 @@ pub struct NodeBackups {
     pub node: u64,
     /// The node's site.
     pub site: String,
-    /// Whether the site is down or the node is being retired, so that no backup is expected.
+    /// Whether the node is down or being retired, so that no backup is expected.
     pub is_inactive: bool,
     /// Whether the node has the recovery key. Other nodes mirror a voter's backups.
     pub has_key: bool,
@@ -83,6 +86,34 @@ pub struct OffSiteBackups {
     pub uploader: Option<u64>,
     /// The backups.
     pub backups: BackupLocation,
+    /// The recordings at the destination. Null if it has none, or until they have been compared.
+    pub recording_copies: Option<RecordingCopies>,
+}
+
+/// The recordings at the off-site destination.
+#[derive(Clone, Debug, Serialize, JsonSchema)]
+#[non_exhaustive]
+pub struct RecordingCopies {
+    /// When they were last compared with a holder, and a sample was read back.
+    pub compared_ms: Option<u64>,
+    /// The number of recording parts at that time. Null before the first comparison.
+    pub parts: Option<u64>,
+    /// Why the latest comparison failed, as human-readable text.
+    pub error: Option<String>,
+}
+
+/// A former off-site destination. The cluster updates its list, and expires its backups.
+#[derive(Clone, Debug, Serialize, JsonSchema)]
+#[non_exhaustive]
+pub struct FormerDestination {
+    /// An absolute directory, or `s3://BUCKET[/PREFIX]`.
+    pub destination: String,
+    /// The URL of storage other than AWS.
+    pub endpoint: Option<String>,
+    /// The time by which its backups will have been deleted, unless backups fail.
+    pub expire_by_ms: u64,
+    /// The backups.
+    pub backups: BackupLocation,
 }
 
 /// The backups in one location.
@@ -111,6 +142,8 @@ pub struct BackupLocation {
     pub checked_ms: Option<u64>,
     /// Why that check failed, as human-readable text.
     pub check_error: Option<String>,
+    /// Why the check that is due could not start, as human-readable text.
+    pub check_skipped: Option<String>,
 }
 
 /// A reason why the backups may not restore the centre.
@@ -137,6 +170,7 @@ impl From<&api::BackupStatus> for BackupOverview {
     fn from(status: &api::BackupStatus) -> Self {
         let off_site = status.off_site.as_ref().and_then(|off_site| {
             let settings = off_site.settings.clone()?;
+            let copies = off_site.report.as_ref().and_then(|it| it.recordings.clone());
             Some(OffSiteBackups {
                 destination: settings.destination,
                 endpoint: settings.endpoint,
@@ -148,6 +182,20 @@ impl From<&api::BackupStatus> for BackupOverview {
                 revision: off_site.revision,
                 uploader: status.uploader,
                 backups: off_site.report.as_ref().into(),
+                recording_copies: copies.map(|it| RecordingCopies {
+                    compared_ms: it.compared_ms,
+                    parts: it.compared_ms.map(|_| it.parts),
+                    error: it.error,
+                }),
+            })
+        });
+        let former = status.former.iter().filter_map(|former| {
+            let settings = former.settings.clone()?;
+            Some(FormerDestination {
+                destination: settings.destination,
+                endpoint: settings.endpoint,
+                expire_by_ms: former.since_ms.saturating_add(settings.keep_ms + INTERVAL.0),
+                backups: former.report.as_ref().into(),
             })
         });
         Self {
@@ -157,6 +205,7 @@ impl From<&api::BackupStatus> for BackupOverview {
             key: status.key.as_ref().map(Into::into),
             nodes: status.nodes.iter().map(Into::into).collect(),
             off_site,
+            former: former.collect(),
             problems: status.problems.iter().map(Into::into).collect(),
         }
     }
@@ -209,6 +258,7 @@ impl From<Option<&BackupReport>> for BackupLocation {
             list_error: list_failure.map(|it| it.detail),
             checked_ms: check.as_ref().map(|it| it.at_ms),
             check_error: check.and_then(|it| it.error),
+            check_skipped: report.and_then(|it| Some(it.check_skipped.as_ref()?.detail.clone())),
         }
     }
 }

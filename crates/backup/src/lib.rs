@@ -31,7 +31,9 @@ mod summary;
 #[cfg(test)]
 mod tests;
 
-pub use archive::{Archive, Epoch, FoundList, FoundLists, Retained, Retention, StoredBackup};
+pub use archive::{
+    Archive, Epoch, FoundList, FoundLists, Retained, Retention, StoredBackup, backups_of_node,
+};
 pub use error::{Error, ErrorKind};
 pub use keys::Keys;
 pub use mirror::{MirrorSource, Mirrored};

@@ -44,6 +44,11 @@ impl RecoveryKey {
         Self(*block.first_chunk().expect("the key is shorter than a block"))
     }
 
+    /// Generates a key from system entropy, for a cluster whose CA key is offline.
+    pub fn generate() -> Result<Self, crate::Error> {
+        crate::keys::random().map(Self)
+    }
+
     /// Parses a key. Ignores case, spaces, dashes and a missing prefix, and reads `O` as 0, and `I`
     /// and `L` as 1.
     pub fn parse(text: &str) -> Result<Self, KeyError> {

@@ -13,8 +13,9 @@ pub fn describe_problem(problem: &BackupProblem) -> String {
 pub fn describe_remedy(problem: &BackupProblem) -> String {
     let remedy = match problem.kind.as_str() {
         "backup-missing" | "backup-old" => tr!("backup-remedy-take"),
-        "backup-no-key" => tr!("backup-remedy-install-ca-key"),
         "backup-skipped" => tr!("backup-remedy-free-space"),
+        "backup-check-skipped" => tr!("backup-remedy-scratch-space"),
+        "backup-former-failed" => tr!("backup-remedy-former"),
         "backup-unrestorable" => tr!("backup-remedy-check-storage"),
         "backup-unchecked" => tr!("backup-remedy-read-log"),
         "backup-one-machine" => tr!("backup-remedy-off-site"),

@@ -1,7 +1,6 @@
 //! Opens and tests the off-site destination.
 
 use std::path::Path;
-use std::sync::Arc;
 
 use acd::features::backups::{BackupSettings, OffSiteBackups, secret_scope};
 use backup::{Archive, S3Settings};
@@ -10,13 +9,13 @@ use openraft_rt::AsyncRuntime;
 use proto::error_text::ErrorText;
 use tonic::Status;
 
+use super::BackupKeys;
 use crate::errors;
-use crate::identity::{CertificateAuthority, SecretStore};
 
 /// Why the off-site destination cannot be used.
 #[derive(Debug)]
 pub(crate) enum DestinationError {
-    /// The secret access key is not set, or was encrypted under another CA.
+    /// The secret access key is not set, or was encrypted under another key.
     NoSecret,
     Archive(backup::Error),
 }
@@ -35,9 +34,9 @@ pub(crate) fn destination_directory(off_site: &OffSiteBackups) -> Option<&Path> 
     Some(Path::new(&off_site.settings.as_ref()?.destination)).filter(|path| path.is_absolute())
 }
 
-/// Opens the destination's archive, whose methods block. Its passphrase is `ca.recovery_key()`.
+/// Opens the destination's archive, whose methods block. Its passphrase is the recovery key.
 pub(crate) fn open_destination(
-    ca: &CertificateAuthority,
+    keys: &BackupKeys,
     off_site: &OffSiteBackups,
 ) -> Result<Archive, DestinationError> {
     if let Some(directory) = destination_directory(off_site) {
@@ -45,7 +44,7 @@ pub(crate) fn open_destination(
     }
     let settings = off_site.settings.clone().unwrap_or_default();
     let secret =
-        || ca.sealing_key().open(off_site.sealed_secret.as_deref()?, &secret_scope(&settings)?);
+        || keys.sealing.open(off_site.sealed_secret.as_deref()?, &secret_scope(&settings)?);
     let access_key = match settings.access_key_id.clone() {
         Some(id) => Some((id, secret().ok_or(DestinationError::NoSecret)?)),
         None => None,
@@ -57,14 +56,11 @@ pub(crate) fn open_destination(
 
 /// Writes, reads, lists and deletes a file at the destination, from this node.
 pub(crate) async fn test_destination<RT: AsyncRuntime>(
-    secret_store: &Arc<dyn SecretStore>,
-    off_site: &OffSiteBackups,
+    keys: BackupKeys,
+    off_site: OffSiteBackups,
 ) -> Result<(), Status> {
-    let (secret_store, off_site) = (secret_store.clone(), off_site.clone());
     let test = move || {
-        let ca = secret_store.authority().map_err(errors::internal)?;
-        let ca = ca.ok_or_else(|| errors::unavailable(error_text!("ca-key-not-held")))?;
-        open_destination(&ca, &off_site)
+        open_destination(&keys, &off_site)
             .and_then(|archive| archive.test(&mut ()).map_err(DestinationError::Archive))
             .map_err(|error| errors::failed_precondition(error.text()))
     };

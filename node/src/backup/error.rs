@@ -40,6 +40,10 @@ pub enum BackupError {
         /// The off-site destination, if it was not searched.
         destination: Option<String>,
     },
+    /// The only lists are at a location that the cluster had stopped updating.
+    ListFinal {
+        location: String,
+    },
     /// The latest list is damaged, or has an unknown passphrase.
     ListUnreadable {
         why: String,
@@ -146,6 +150,12 @@ impl BackupError {
                     Some(destination) => tr!("restore-list-destination-remedy", destination),
                     None => tr!("restore-list-missing-remedy").to_owned(),
                 },
+            ),
+            Self::ListFinal { location } => Explanation::new(
+                "E-ERASED-MISSING",
+                tr!("restore-list-needed"),
+                tr!("restore-list-final", location),
+                tr!("restore-list-final-remedy", location),
             ),
             Self::ListUnreadable { why } => Explanation::new(
                 "E-ERASED-MISSING",

@@ -17,6 +17,7 @@
 mod chunks;
 mod destination;
 mod error;
+mod keys;
 mod last_backup;
 pub(crate) mod list;
 mod pending_erasure;
@@ -32,6 +33,7 @@ pub(crate) use destination::{
     DestinationError, destination_directory, open_destination, test_destination,
 };
 pub use error::BackupError;
+pub(crate) use keys::BackupKeys;
 pub(crate) use last_backup::{LAST_BACKUP, LAST_EXPORT, LAST_RESTORE_CHECK};
 pub(crate) use producer::{BackupOptions, check_events, start_backup};
 pub use restore::{

@@ -4,13 +4,16 @@ use std::fs;
 use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 
-use crate::bootstrap::{CA_FILE, IDENTITY_FILE, P256_FILE};
+use backup::RecoveryKey;
+
+use crate::bootstrap::{CA_FILE, IDENTITY_FILE, P256_FILE, RECOVERY_KEY_FILE};
 use crate::identity::{
-    CertificateAuthority, Credentials, Identity, IdentityError, KeyKind, SecretStore,
+    CertificateAuthority, Credentials, Identity, IdentityError, KeyKind, SecretStore, read_private,
+    write_private,
 };
 
-/// Stores secrets in `node.identity`, `node-p256.identity` and `authority.pem`, readable only by
-/// their owner.
+/// Stores secrets in `node.identity`, `node-p256.identity`, `authority.pem` and `recovery.key`,
+/// readable only by their owner.
 #[derive(Clone, Debug)]
 pub struct FileSecretStore {
     dir: PathBuf,
@@ -23,6 +26,14 @@ impl FileSecretStore {
 
     fn ca_key_path(&self) -> PathBuf {
         self.dir.join(CA_FILE)
+    }
+
+    pub(crate) fn store_generated_key(&self, key: &RecoveryKey) -> Result<(), IdentityError> {
+        write_private(&self.dir.join(RECOVERY_KEY_FILE), format!("{key}\n").as_bytes())
+    }
+
+    pub(crate) fn delete_generated_key(&self) -> Result<(), IdentityError> {
+        remove_if_present(self.dir.join(RECOVERY_KEY_FILE))
     }
 
     /// Reloads the node's identity files and presents their certificates on new connections.
@@ -72,6 +83,15 @@ impl FileSecretStore {
     }
 }
 
+fn remove_if_present(path: PathBuf) -> Result<(), IdentityError> {
+    match fs::remove_file(&path) {
+        Err(error) if error.kind() != ErrorKind::NotFound => {
+            Err(IdentityError::File { path, tried: "removed", error })
+        }
+        _ => Ok(()),
+    }
+}
+
 impl SecretStore for FileSecretStore {
     /// Loads the CA. A CA that did not sign this node's certificate belongs to another cluster; it
     /// is treated as missing, so that the correct CA replaces it.
@@ -101,12 +121,16 @@ impl SecretStore for FileSecretStore {
     }
 
     fn delete_ca(&self) -> Result<(), IdentityError> {
-        let path = self.ca_key_path();
-        match fs::remove_file(&path) {
-            Err(error) if error.kind() != ErrorKind::NotFound => {
-                Err(IdentityError::File { path, tried: "removed", error })
+        remove_if_present(self.ca_key_path())
+    }
+
+    /// A damaged key is treated as missing, so that a peer's copy replaces it.
+    fn generated_key(&self) -> Result<Option<RecoveryKey>, IdentityError> {
+        match read_private(&self.dir.join(RECOVERY_KEY_FILE)) {
+            Err(IdentityError::File { error, .. }) if error.kind() == ErrorKind::NotFound => {
+                Ok(None)
             }
-            _ => Ok(()),
+            text => Ok(RecoveryKey::parse(&String::from_utf8_lossy(&text?)).ok()),
         }
     }
 

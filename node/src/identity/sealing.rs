@@ -15,7 +15,7 @@ pub struct SealingKey {
 }
 
 impl SealingKey {
-    pub(super) fn derive(ca_key: &[u8]) -> Self {
+    pub(crate) fn derive(ca_key: &[u8]) -> Self {
         const FITS: &str = "HKDF can produce a 32-byte key";
         let root =
             hkdf::Salt::new(hkdf::HKDF_SHA256, b"quorumcall channel secrets 1").extract(ca_key);

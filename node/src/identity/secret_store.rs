@@ -1,5 +1,7 @@
 //! Storage of a node's secrets.
 
+use backup::RecoveryKey;
+
 use super::ca::CertificateAuthority;
 use super::error::IdentityError;
 use super::files::Identity;
@@ -27,6 +29,15 @@ pub trait SecretStore: Send + Sync + 'static {
     ///
     /// Fails if the removal fails, in which case the key still exists.
     fn delete_ca(&self) -> Result<(), IdentityError>;
+
+    /// Returns the recovery key, if it was generated rather than derived and this node has it.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the stored key is unreadable.
+    fn generated_key(&self) -> Result<Option<RecoveryKey>, IdentityError> {
+        Ok(None)
+    }
 
     /// Durably replaces the node's identity of the same key kind.
     ///

@@ -286,6 +286,7 @@ fn backup_errors() -> Vec<Explanation> {
         refused("anna".into()),
         refused(format!("customer {number}")),
         BackupError::File { path: "/srv/erased.txt".into(), error: Errno::NOENT.into() },
+        BackupError::ListFinal { location: "/mnt/backups".into() },
         BackupError::ListMissing { destination: None },
         BackupError::ListMissing { destination: Some("s3://backups".into()) },
         BackupError::ListUnreadable { why: tr!("restore-list-locked", name = "erased.txt") },

@@ -59,6 +59,24 @@ fn wrong_passphrase_and_corruption_are_detected() {
 }
 
 #[test]
+fn truncated_backup_is_not_mistaken_for_a_wrong_passphrase() {
+    let manifest = [&[0x0a, 0x20][..], &[7; 32], &[0x1a]].concat();
+    for start in [&quorumcall_proto::backup::MAGIC[..], &manifest] {
+        for bytes in [1_000, 2 * CHUNK_BYTES] {
+            let (mut encrypter, mut file) = Encrypter::with_iterations(PASSPHRASE, 1).unwrap();
+            file.extend(encrypter.push(&[start, &vec![0; bytes]].concat()).unwrap());
+            file.extend(encrypter.end().unwrap());
+            for length in [10, FILE_HEADER_BYTES + 3, 500] {
+                let error = read(&file[..length], Some(PASSPHRASE)).unwrap_err();
+                assert!(error.contains("cut short"), "{length} of {bytes}: {error}");
+            }
+            let error = read(&file[..500], Some(b"another one")).unwrap_err();
+            assert!(error.contains("another passphrase"), "{error}");
+        }
+    }
+}
+
+#[test]
 fn unencrypted_file_is_read_unchanged() {
     for text in [&b""[..], b"short", &[1; 100]] {
         assert_eq!(read(text, Some(PASSPHRASE)).as_deref(), Ok(text));

@@ -71,7 +71,6 @@ const READS: &[(&str, Expected)] = &[
     ("dnc check +380441234567", Advice),
     ("diff -f DIR/centre.toml", Advice),
     ("report export DIR/partitions", Advice),
-    ("snapshot test", Advice),
     ("webhook lookup-secret", Advice),
     ("queue list", Success),
     ("queue list --linearizable", Advice),
@@ -157,13 +156,8 @@ fn every_read_answers_locally_or_explains_how_to_restore_the_quorum() {
     fs::write(world.data_path("list.csv"), "Phone\n+380671234567\n").expect("writable");
     let tone: Vec<i16> = (0..8_000).map(|sample| sample % 20 * 500 - 5_000).collect();
     fs::write(world.data_path("welcome.wav"), wav::encode(&tone)).expect("writable");
-    let destination = world.data_path("off-site");
-    fs::create_dir(&destination).expect("writable");
-    let off_site = format!("[backup]\ndestination = \"{}\"\n", destination.display());
-    fs::write(world.data_path("backup.toml"), off_site).expect("writable");
     for line in [
         "apply -f DIR/centre.toml",
-        "apply -f DIR/backup.toml",
         "prompt upload welcome DIR/welcome.wav",
         "campaign create spring --list DIR/list.csv --queue support --caller-id +380441234567",
     ] {

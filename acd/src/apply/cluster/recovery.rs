@@ -117,6 +117,9 @@ impl Centre {
             self.last_seq.0 = self.last_seq.0.saturating_add(epoch % RECOVERY_OFFSET_RANGE);
         }
         dispatch::on_recovery(self, node);
+        if new_authority {
+            self.forget_generated_recovery_key();
+        }
 
         // All connections are gone, including this node's, since it was down too.
         let present: Vec<NodeId> = self.nodes.keys().copied().collect();

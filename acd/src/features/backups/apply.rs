@@ -4,6 +4,7 @@ use alloc::string::String;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
+use super::former::is_at;
 use super::limits::{CHECKS_MAX, HISTORY_GAP, HISTORY_MAX};
 use super::{
     BackupCommand, BackupReport, BackupSettings, Backups, DESTINATION_ID, NodeBackups,
@@ -30,7 +31,16 @@ impl Centre {
         match command {
             BackupCommand::DeleteDestination { expected } => {
                 self.find_off_site(expected)?;
-                self.features.backups.update(|it| it.state.off_site = None);
+                self.retire_backup_destination(None)?;
+            }
+            BackupCommand::AbandonDestination { settings } => {
+                self.abandon_backup_destination(&settings)?;
+            }
+            BackupCommand::TestDestination => {}
+            BackupCommand::AdoptKey { node, fingerprint } => {
+                self.find_node_site(node)?;
+                require(!self.has_recovery_key_holder(), "a node has the current recovery key")?;
+                self.features.backups.update(|it| it.adopt_key(node, &fingerprint, now));
             }
             BackupCommand::SetSecret { expected, sealed } => {
                 let current = self.find_off_site(Some(expected))?.clone();
@@ -63,17 +73,22 @@ impl Centre {
                 self.features.backups.update(|it| {
                     it.record_history(&report, now);
                     fingerprint.iter().for_each(|fingerprint| it.record_key(fingerprint, now));
-                    let (has_key, report) = (fingerprint.is_some(), Some(*report));
+                    let has_key = fingerprint.is_some_and(|own| it.is_current_key(&own));
+                    let report = Some(*report);
                     it.nodes.insert(node, NodeBackups { node: node.0, since_ms, has_key, report });
                 });
             }
             BackupCommand::ReportOffSite { revision, report } => {
+                let Some(report) = self.report_former_destination(revision, *report) else {
+                    return Ok(Reply::Done);
+                };
                 let current = self.find_off_site(None)?.clone();
                 if revision.0 < current.location_revision {
                     self.find_off_site(Some(revision))?;
                 }
                 self.features.backups.record_history(&report, now);
-                self.store_off_site(OffSiteBackups { report: Some(*report), ..current });
+                let is_used = current.is_used || report.is_reached || report.count > 0;
+                self.store_off_site(OffSiteBackups { report: Some(report), is_used, ..current });
             }
             BackupCommand::AssignUploader { node } => {
                 self.find_node_site(node)?;
@@ -96,17 +111,19 @@ impl Centre {
         validate_settings(&settings)?;
         let current = self.off_site_backups().cloned();
         check_revision(DESTINATION_ID, expected, current.as_ref().map(|it| Revision(it.revision)))?;
-        let before = self.backup_settings();
-        let is_same_location = before.is_some_and(|it| {
-            (&it.destination, &it.endpoint) == (&settings.destination, &settings.endpoint)
-        });
-        let keeps_secret = before.and_then(secret_scope) == secret_scope(&settings);
+        let unchanged = current.filter(|it| is_at(it, &settings));
+        let resumed = match unchanged {
+            Some(_) => None,
+            None => self.retire_backup_destination(Some(&settings))?,
+        };
         let (revision, since_ms) = (self.next_seq().0, self.now().0);
-        let kept = current.filter(|_| is_same_location).unwrap_or_else(|| OffSiteBackups {
+        let kept = unchanged.unwrap_or_else(|| OffSiteBackups {
             location_revision: revision,
             since_ms,
-            ..OffSiteBackups::default()
+            report: None,
+            ..resumed.unwrap_or_default()
         });
+        let keeps_secret = kept.settings.as_ref().and_then(secret_scope) == secret_scope(&settings);
         Ok(self.store_off_site(OffSiteBackups {
             settings: Some(settings),
             revision,
@@ -123,6 +140,16 @@ impl Centre {
         });
     }
 
+    /// Returns whether a member has reported that it has the current recovery key.
+    pub fn has_recovery_key_holder(&self) -> bool {
+        self.features.backups.nodes.values().any(|it| it.has_key)
+    }
+
+    /// Lets the key that is derived from a new CA replace a generated one.
+    pub(crate) fn forget_generated_recovery_key(&mut self) {
+        self.features.backups.update(|it| drop(it.state.key.take_if(|key| key.is_generated)));
+    }
+
     fn find_off_site(&self, expected: Option<Revision>) -> Result<&OffSiteBackups, Rejection> {
         let found =
             self.off_site_backups().ok_or_else(|| unknown_object("backup", DESTINATION_ID))?;
@@ -137,9 +164,24 @@ impl Centre {
 }
 
 impl Backups {
-    /// Makes `fingerprint` the current key's. A new key needs a new confirmation.
+    fn is_current_key(&self, fingerprint: &Label) -> bool {
+        self.state.key.as_ref().is_some_and(|key| key.fingerprint == fingerprint.as_str())
+    }
+
+    fn adopt_key(&mut self, node: NodeId, fingerprint: &Label, now: LogTime) {
+        self.state.key = None;
+        self.record_key(fingerprint, now);
+        self.state.key.iter_mut().for_each(|key| key.is_generated = true);
+        let report = Some(BackupReport::default());
+        let first = NodeBackups { node: node.0, since_ms: now.0, has_key: true, report };
+        self.nodes.entry(node).or_insert(first).has_key = true;
+    }
+
+    /// Makes `fingerprint` the current key's. A new key needs a new confirmation. A generated key
+    /// stays, because an offline CA key is installed whenever a node joins.
     fn record_key(&mut self, fingerprint: &Label, now: LogTime) {
-        if self.state.key.as_ref().is_none_or(|key| key.fingerprint != fingerprint.as_str()) {
+        let is_generated = self.state.key.as_ref().is_some_and(|key| key.is_generated);
+        if !is_generated && !self.is_current_key(fingerprint) {
             self.state.key = Some(RecoveryKeyState {
                 fingerprint: String::from(fingerprint.as_str()),
                 since_ms: now.0,

@@ -15,7 +15,21 @@ use crate::text::Label;
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum BackupCommand {
-    /// Stops off-site backups, and deletes the secret.
+    /// Stops the upkeep of a former destination, and deletes its secret.
+    AbandonDestination {
+        /// Its settings, of which only the location is compared.
+        settings: Box<BackupSettings>,
+    },
+    /// Records a connection test in the audit log.
+    TestDestination,
+    /// Makes a generated key the recovery key, unless a node has the current one.
+    AdoptKey {
+        /// The node that generated the key.
+        node: NodeId,
+        /// The key's fingerprint.
+        fingerprint: Label,
+    },
+    /// Stops off-site backups. A destination that has been used becomes a former one.
     DeleteDestination {
         /// The expected revision, or `None` to skip the check.
         expected: Option<Revision>,
@@ -43,14 +57,14 @@ pub enum BackupCommand {
     ReportLocal {
         /// The node.
         node: NodeId,
-        /// The fingerprint of the recovery key, or `None` if the node lacks the CA key.
+        /// The fingerprint of the recovery key, or `None` if the node lacks the key.
         fingerprint: Option<Label>,
         /// The new report.
         report: Box<BackupReport>,
     },
-    /// Replaces the report on the off-site backups.
+    /// Replaces the report on the current or a former destination.
     ReportOffSite {
-        /// The revision of the destination. A report on an earlier location is rejected.
+        /// The revision of that destination.
         revision: Revision,
         /// The new report.
         report: Box<BackupReport>,
@@ -69,6 +83,9 @@ pub enum BackupCommand {
 
 stored_commands! {
     BackupCommand in backup_command {
+        AbandonDestination { settings }
+        TestDestination {}
+        AdoptKey { node, fingerprint }
         DeleteDestination { expected }
         SetSecret { expected, sealed }
         ExportKey { fingerprint }
@@ -104,7 +121,12 @@ pub(super) fn samples() -> alloc::vec::Vec<crate::command::Command> {
     let newest = Some(super::SavedBackup { taken_ms: 5, index: 9, ..Default::default() });
     let report = || Box::new(BackupReport { newest, count: 1, ..Default::default() });
     let options = Box::new(SiteLaunchOptions { site: "kyiv".into(), ..Default::default() });
+    let keep_ms = super::limits::KEEP_DEFAULT.0;
+    let settings = BackupSettings { destination: "/mnt".into(), keep_ms, ..Default::default() };
     let commands = [
+        C::AbandonDestination { settings: Box::new(settings) },
+        C::TestDestination,
+        C::AdoptKey { node, fingerprint: fingerprint() },
         C::DeleteDestination { expected: None },
         C::DeleteDestination { expected: Some(revision) },
         C::SetSecret { expected: revision, sealed: None },

@@ -30,6 +30,8 @@ pub const HISTORY_GAP: Millis = Millis::hours(11);
 pub const HISTORY_MAX: usize = 1_000;
 /// Maximum number of restore checks in the history.
 pub const CHECKS_MAX: usize = 64;
+/// Maximum number of former destinations whose backups have not expired.
+pub const FORMER_MAX: usize = 4;
 /// Maximum size of a destination, a directory or an error.
 pub const TEXT_BYTES_MAX: usize = 1_024;
 /// Maximum size of the options that `serve` remembers.

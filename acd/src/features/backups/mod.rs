@@ -2,11 +2,12 @@
 //! that nodes report.
 //!
 //! Nodes take the backups themselves. The state tells them where to upload and which node uploads,
-//! and holds what the alarms and a restore need. The recovery key is derived from the CA key, so
-//! only its fingerprint is replicated. The destination's secret is encrypted like a channel's.
+//! and holds what the alarms and a restore need. Only the recovery key's fingerprint is
+//! replicated. The destination's secret is encrypted like a channel's.
 
 mod apply;
 mod command;
+mod former;
 pub mod limits;
 mod object_kind;
 mod problems;
@@ -20,8 +21,8 @@ use proto::stored::v1::BackupState;
 pub use proto::stored::v1::backup_failure::Kind as FailureKind;
 use proto::stored::v1::snapshot_item::Item;
 pub use proto::stored::v1::{
-    BackupFailure, BackupReport, BackupSettings, NodeBackups, OffSiteBackups, RecoveryKeyState,
-    RestoreCheck, SavedBackup, SiteLaunchOptions,
+    BackupFailure, BackupReport, BackupSettings, NodeBackups, OffSiteBackups, RecordingCopies,
+    RecoveryKeyState, RestoreCheck, SavedBackup, SiteLaunchOptions,
 };
 
 use crate::apply::Outcome;
@@ -149,8 +150,10 @@ impl Centre {
     pub fn backups_expire_by(&self, now: LogTime) -> Option<LogTime> {
         self.backup_reports().next()?;
         let off_site = Millis(self.backup_settings().map_or(0, |it| it.keep_ms));
-        // An expired backup is deleted when the next one is taken.
-        Some(now.plus(off_site.max(limits::LOCAL_KEEP)).plus(limits::INTERVAL))
+        // An expired backup is deleted when the next one is taken, also at a former destination.
+        let current = now.plus(off_site.max(limits::LOCAL_KEEP));
+        let former = self.former_backup_destinations().iter().map(former::retention_end);
+        Some(former.fold(current, Ord::max).plus(limits::INTERVAL))
     }
 }
 
@@ -164,6 +167,12 @@ impl Feature for Backups {
         let destination = Subject::Other(DESTINATION_ID);
         match command {
             C::DeleteDestination { .. } => for_admins("backup delete").with_subject(destination),
+            C::AbandonDestination { settings } => {
+                for_admins("snapshot abandon").with_subject(Subject::Other(&settings.destination))
+            }
+            C::TestDestination => for_admins("snapshot test")
+                .with_subject(destination)
+                .nodes_only("this command must be sent with AutomaticBackups.TestDestination"),
             C::SetSecret { .. } => for_admins("snapshot secret")
                 .with_subject(destination)
                 .nodes_only("this command must be sent with AutomaticBackups.SetSecret"),
@@ -173,6 +182,7 @@ impl Feature for Backups {
             C::Start => centre_wide_metadata("snapshot now", AUTOMATIC_BACKUPS, &[Operator, Admin]),
             C::ReportLocal { .. }
             | C::ReportOffSite { .. }
+            | C::AdoptKey { .. }
             | C::AssignUploader { .. }
             | C::RecordSiteOptions { .. } => {
                 node_only_metadata(AUTOMATIC_BACKUPS, "only nodes send this command")
@@ -225,7 +235,8 @@ impl Feature for Backups {
     fn restore(centre: &mut Centre, item: Item) -> Result<ItemKey, Rejection> {
         match item {
             Item::BackupState(state) => {
-                if let Some(off_site) = &state.off_site {
+                limit("backups", state.former.len(), limits::FORMER_MAX)?;
+                for off_site in state.off_site.iter().chain(&state.former) {
                     BackupSettings::from_stored(
                         off_site.settings.clone(),
                         "OffSiteBackups.settings",

@@ -3,6 +3,7 @@
 //! Nothing is checked before a node has reported, so clusters whose nodes run no scheduler, such as
 //! simulations, have no problems.
 
+use alloc::collections::BTreeSet;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
@@ -38,6 +39,15 @@ struct Location<'a> {
     first_due: LogTime,
 }
 
+/// A machine that holds backups.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+enum Machine {
+    Id(u64),
+    /// That of a node that cannot identify its machine.
+    Of(NodeId),
+    OffSite,
+}
+
 /// A problem of one location.
 #[derive(Clone, Copy)]
 enum Fault {
@@ -46,6 +56,7 @@ enum Fault {
     Skipped,
     Failed,
     Unrestorable,
+    CheckSkipped,
     StaleList,
 }
 
@@ -65,10 +76,14 @@ impl Location<'_> {
         };
         let check_error = self.report.and_then(|it| it.check.as_ref()?.error.as_ref());
         let list_failure = self.report.and_then(|it| it.list_failure.as_ref());
-        [backup, check_error.map(|_| Fault::Unrestorable), list_failure.map(|_| Fault::StaleList)]
-            .into_iter()
-            .flatten()
-            .map(move |fault| self.describe(fault, now))
+        let skipped = self.report.and_then(|it| it.check_skipped.as_ref());
+        let faults = [
+            backup,
+            check_error.map(|_| Fault::Unrestorable),
+            skipped.map(|_| Fault::CheckSkipped),
+            list_failure.map(|_| Fault::StaleList),
+        ];
+        faults.into_iter().flatten().map(move |fault| self.describe(fault, now))
     }
 
     fn describe(&self, fault: Fault, now: LogTime) -> BackupProblem {
@@ -80,6 +95,9 @@ impl Location<'_> {
             Fault::Failed => ("backup-failed", alarm::backup_failed, alarm::off_site_failed),
             Fault::Unrestorable => {
                 ("backup-unrestorable", alarm::backup_unrestorable, alarm::off_site_unrestorable)
+            }
+            Fault::CheckSkipped => {
+                ("backup-check-skipped", alarm::backup_check_skipped, alarm::off_site_check_skipped)
             }
             Fault::StaleList => {
                 ("backup-list-stale", alarm::backup_list_stale, alarm::off_site_list_stale)
@@ -110,14 +128,7 @@ impl Centre {
         };
         let of_centre =
             |kind, text, is_alarm| BackupProblem { kind, subject: String::new(), text, is_alarm };
-        let mut failures = self.backup_reports().flat_map(|it| &it.failure);
-        if failures.any(|it| it.kind() == FailureKind::NoKey)
-            && !backups.nodes.values().any(|it| it.has_key)
-        {
-            // Every location would repeat this problem.
-            return [of_centre("backup-no-key", alarm::backup_no_key(), true)].into();
-        }
-        let (mut problems, mut machines, mut has_backup) = (Vec::new(), 0, false);
+        let (mut problems, mut machines, mut has_backup) = (Vec::new(), BTreeSet::new(), false);
         for (node, site) in self.members() {
             let own = self.node_backups(node.id);
             let joined = node.home.as_ref().map_or(started, |home| home.joined.max(started));
@@ -129,7 +140,8 @@ impl Centre {
             let is_expected = self.expects_backups_from(node);
             // Nodes that start together finish their first backups at different times.
             let is_pending = is_expected && location.problems(now).all(|it| !it.is_alarm);
-            machines += usize::from(location.has_backup() || is_pending);
+            let report = location.report.filter(|_| location.has_backup() || is_pending);
+            machines.extend(report.map(|it| it.machine.map_or(Machine::Of(node.id), Machine::Id)));
             has_backup |= location.has_backup();
             problems.extend(location.problems(now).filter(|_| is_expected));
         }
@@ -138,11 +150,15 @@ impl Centre {
             let first_due = LogTime(off_site.since_ms).max(started).plus(INTERVAL);
             let location = Location { node: None, report: off_site.report.as_ref(), first_due };
             let is_elsewhere = location.report.is_some_and(|it| !it.is_on_node_machine);
-            machines += usize::from(location.has_backup() && is_elsewhere);
+            machines.extend((location.has_backup() && is_elsewhere).then_some(Machine::OffSite));
             has_backup |= location.has_backup();
             problems.extend(location.problems(now));
         }
-        if has_backup && machines < 2 {
+        let mut former = backups.state.former.iter().flat_map(|it| &it.report);
+        if former.any(|it| it.failure.is_some() || it.list_failure.is_some()) {
+            problems.push(of_centre("backup-former-failed", alarm::backup_former_failed(), true));
+        }
+        if has_backup && machines.len() < 2 {
             problems.push(of_centre("backup-one-machine", alarm::backup_one_machine(), true));
         }
         // A failed check has its own problem.

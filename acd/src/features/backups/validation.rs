@@ -85,8 +85,10 @@ pub fn clip_detail(text: &str) -> String {
 }
 
 pub(super) fn validate_report(report: &BackupReport) -> Result<(), Rejection> {
-    let failures = report.failure.iter().chain(&report.list_failure).map(|it| &it.detail);
+    let failures = [&report.failure, &report.list_failure, &report.check_skipped];
+    let failures = failures.into_iter().flatten().map(|it| &it.detail);
     let texts = failures.chain(report.check.iter().flat_map(|check| &check.error));
+    let texts = texts.chain(report.recordings.iter().flat_map(|copies| &copies.error));
     let longest = texts.chain([&report.directory]).map(String::len).max().unwrap_or_default();
     limit("bytes of a text in a backup report", longest, TEXT_BYTES_MAX)
 }

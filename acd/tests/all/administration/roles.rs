@@ -133,6 +133,8 @@ table! {
     C::Backup(Bk::SetSecret { .. }) => crate::features::backups::set_secret(Revision(1)) => [Admin];
     C::Backup(Bk::ExportKey { .. }) => Bk::ExportKey { fingerprint: label("A") } => [Admin];
     C::Backup(Bk::ConfirmKey { .. }) => Bk::ConfirmKey { fingerprint: label("A") } => [Admin];
+    C::Backup(Bk::AbandonDestination { .. }) => crate::features::backups::abandon("s3://old") => [Admin];
+    C::Backup(Bk::TestDestination) => Bk::TestDestination => [Admin];
     C::Backup(_) => Bk::AssignUploader { node: NODE } => [Node];
     // Holders of recordings.
     C::Holder(Ho::Abandon { .. }) => Ho::Abandon { node: NODE } => [Admin];
@@ -439,8 +441,9 @@ table! {
         G::DeleteAgent { agent: anna(), expected: None } => [Supervisor];
     C::Config(G::MoveAgent { .. }) => G::MoveAgent {
         agent: anna(), queues: vec![], home_site: None, duration: None, expected: None,
-    } => [Supervisor];
-    C::Config(G::EndMove { .. }) => G::EndMove { agent: anna(), expected: None } => [Supervisor];
+    } => [Supervisor, Operator];
+    C::Config(G::EndMove { .. }) =>
+        G::EndMove { agent: anna(), expected: None } => [Supervisor, Operator];
 
     // Operators: sites, failover and drills. Nodes report observations.
     C::Site(S::Put { .. }) => S::Put {
@@ -450,6 +453,7 @@ table! {
         S::DeclareLost { site: lviv(), expected: None } => [Operator];
     C::Site(S::Rescue { .. }) => S::Rescue { site: lviv(), expected: None } => [Operator];
     C::Site(S::Drain { .. }) => drain("lviv") => [Operator];
+    C::Site(S::DrainOffDuty { .. }) => crate::scene::drain_off_duty("lviv") => [Operator];
     C::Site(S::CancelDrain { .. }) =>
         S::CancelDrain { site: lviv(), expected: None } => [Operator];
     C::Site(S::Return { .. }) => S::Return { site: lviv(), expected: None } => [Operator];

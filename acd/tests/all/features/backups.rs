@@ -2,8 +2,8 @@
 
 use acd::command::{ClusterCommand, Command, Put, SiteCommand};
 use acd::features::backups::limits::{
-    AGE_MAX, CHECK_AGE_MAX, CHECKS_MAX, CONFIRMATION_GRACE, FIRST_BACKUP_GRACE, HISTORY_MAX,
-    INTERVAL, KEEP_DEFAULT, TEXT_BYTES_MAX,
+    AGE_MAX, CHECK_AGE_MAX, CHECKS_MAX, CONFIRMATION_GRACE, FIRST_BACKUP_GRACE, FORMER_MAX,
+    HISTORY_MAX, INTERVAL, KEEP_DEFAULT, TEXT_BYTES_MAX,
 };
 use acd::features::backups::*;
 use acd::features::channels::SealedSecret;
@@ -21,6 +21,11 @@ const KEY: &str = "1A2B";
 
 pub fn set_secret(expected: Revision) -> BackupCommand {
     BackupCommand::SetSecret { expected, sealed: SealedSecret::new("CIPHERTEXT").ok() }
+}
+
+pub fn abandon(destination: &str) -> BackupCommand {
+    let settings = Box::new(settings(|it| it.destination = destination.into()));
+    BackupCommand::AbandonDestination { settings }
 }
 
 fn settings(change: impl FnOnce(&mut BackupSettings)) -> BackupSettings {
@@ -70,14 +75,40 @@ fn confirm(fingerprint: &str) -> BackupCommand {
     BackupCommand::ConfirmKey { fingerprint: label(fingerprint) }
 }
 
+fn adopt(node: u64, fingerprint: &str) -> BackupCommand {
+    BackupCommand::AdoptKey { node: NodeId(node), fingerprint: label(fingerprint) }
+}
+
+/// Sets the destination, and reports a backup there.
+fn use_destination(s: &mut Scene, destination: &str) {
+    s.apply_ok("olena", put(|it| it.destination = destination.into()));
+    s.apply_ok("olena", set_secret(revision(s)));
+    let uploaded = saved(s, 1);
+    report_off_site(s, uploaded);
+}
+
+fn former(s: &Scene) -> Vec<String> {
+    let former = restored(&s.centre).former_backup_destinations().to_vec();
+    former.into_iter().map(|it| it.settings.unwrap().destination).collect()
+}
+
+fn report_former(s: &mut Scene, report: BackupReport) {
+    let revision = Revision(s.centre.former_backup_destinations()[0].revision);
+    s.apply_ok("node-1", BackupCommand::ReportOffSite { revision, report: Box::new(report) });
+}
+
 fn recovered() -> ClusterCommand {
+    recovered_with(false)
+}
+
+fn recovered_with(new_authority: bool) -> ClusterCommand {
     ClusterCommand::Recovered {
         epoch: 7,
         node: NodeId(1),
         site: site("kyiv"),
         address: Address::new("kyiv-1:7400").unwrap(),
         incarnation: 99,
-        new_authority: false,
+        new_authority,
     }
 }
 
@@ -197,7 +228,8 @@ fn each_fault_is_an_alarm_until_the_next_success() {
         Some(BackupFailure { kind: kind.into(), ..Default::default() })
     }
     type Fault = fn(&mut BackupReport);
-    let faults: [(Fault, _); 5] = [
+    let faults: [(Fault, _); 6] = [
+        (|it| it.check_skipped = failure(FailureKind::NoSpace), "backup-check-skipped 2"),
         (|it| it.failure = failure(FailureKind::NoSpace), "backup-skipped 2"),
         (|it| it.failure = failure(FailureKind::Unspecified), "backup-failed 2"),
         (|it| it.list_failure = failure(FailureKind::Unspecified), "backup-list-stale 2"),
@@ -216,14 +248,78 @@ fn each_fault_is_an_alarm_until_the_next_success() {
 }
 
 #[test]
-fn offline_ca_key_is_one_alarm() {
+fn generated_key_changes_only_if_it_is_lost_or_the_ca_is_replaced() {
     let mut s = Scene::new();
-    let failure = Some(BackupFailure { kind: FailureKind::NoKey.into(), ..Default::default() });
-    for node in 1..=3 {
-        let report = BackupReport { failure: failure.clone(), ..Default::default() };
-        s.apply_ok("node-1", local(node, None, report));
+    let key = |s: &Scene| s.centre.recovery_key().map(|it| it.fingerprint.clone());
+    s.apply_ok("node-1", adopt(1, "9F9F"));
+    assert_eq!(s.refused("node-2", adopt(2, "7E7E")).code(), "invalid-config");
+    // Node 2 has received the CA key, but not the generated key.
+    report(&mut s, 2, |_| {});
+    assert_eq!(key(&s).as_deref(), Some("9F9F"));
+    assert!(!s.centre.node_backups(NodeId(2)).unwrap().has_key);
+
+    s.apply_ok("olena", confirm("9F9F"));
+    s.apply_ok("node-1", local(1, None, BackupReport::default()));
+    s.apply_ok("node-2", adopt(2, "7E7E"));
+    assert_eq!(key(&s).as_deref(), Some("7E7E"));
+    assert_eq!(s.centre.recovery_key().unwrap().confirmed_by, None);
+
+    for new_authority in [false, true] {
+        let mut s = Scene::new();
+        s.apply_ok("node-1", adopt(1, "9F9F"));
+        s.apply_ok("node-1", recovered_with(new_authority));
+        report(&mut s, 1, |_| {});
+        assert_eq!(key(&s).as_deref(), Some(if new_authority { KEY } else { "9F9F" }));
     }
-    assert_eq!(problems(&s, Millis::ZERO), ["backup-no-key"]);
+}
+
+#[test]
+fn sites_on_one_machine_count_once() {
+    let mut s = scene();
+    (1..=3).for_each(|node| report(&mut s, node, |it| it.machine = Some(7)));
+    assert_eq!(problems(&s, Millis::ZERO), ["backup-one-machine"]);
+    report(&mut s, 3, |it| it.machine = Some(8));
+    assert!(problems(&s, Millis::ZERO).is_empty());
+}
+
+#[test]
+fn used_destination_is_kept_until_it_is_finished_or_abandoned() {
+    let mut s = scene();
+    s.apply_ok("olena", put(|it| it.destination = "s3://typo".into()));
+    use_destination(&mut s, "s3://a");
+    use_destination(&mut s, "s3://b");
+    s.apply_ok("olena", BackupCommand::DeleteDestination { expected: None });
+    assert_eq!(former(&s), ["s3://a", "s3://b"]);
+    assert!(s.centre.former_backup_destinations().iter().all(|it| it.sealed_secret.is_some()));
+    assert!(problems(&s, Millis::ZERO).is_empty());
+
+    let failure = Some(BackupFailure::default());
+    for report in [
+        BackupReport { failure: failure.clone(), ..Default::default() },
+        BackupReport { list_failure: failure, ..Default::default() },
+    ] {
+        report_former(&mut s, report);
+        assert_eq!(problems(&s, Millis::ZERO), ["backup-former-failed"]);
+    }
+    s.apply_ok("olena", abandon("s3://a"));
+    assert!(problems(&s, Millis::ZERO).is_empty());
+    assert!(s.try_as("olena", abandon("s3://a")).is_err());
+
+    s.apply_ok("node-1", recovered());
+    assert_eq!(former(&s), ["s3://b"]);
+    report_former(&mut s, BackupReport { is_finished: true, ..Default::default() });
+    assert!(former(&s).is_empty());
+}
+
+#[test]
+fn former_destinations_are_limited_and_can_be_resumed() {
+    let mut s = scene();
+    (0..=FORMER_MAX).for_each(|number| use_destination(&mut s, &format!("s3://{number}")));
+    assert_eq!(s.refused("olena", put(|_| {})).code(), "limit-reached");
+    s.apply_ok("olena", put(|it| it.destination = "s3://1".into()));
+    assert_eq!(former(&s), ["s3://0", "s3://2", "s3://3", "s3://4"]);
+    let resumed = s.centre.off_site_backups().unwrap();
+    assert!(resumed.is_used && resumed.sealed_secret.is_some());
 }
 
 #[test]
@@ -294,6 +390,10 @@ fn erased_data_expires_with_the_longest_retention() {
     assert_eq!(hours(&s), Some(3 * 24 + 12));
     s.apply_ok("olena", put(|_| {}));
     assert_eq!(hours(&s), Some(30 * 24 + 12));
+    use_destination(&mut s, "s3://old");
+    s.apply_ok("olena", BackupCommand::DeleteDestination { expected: None });
+    s.advance(Millis::days(10));
+    assert_eq!(hours(&s), Some(20 * 24 + 12), "the former destination still has the data");
 }
 
 #[test]
@@ -322,7 +422,7 @@ fn random_commands_survive_snapshots() {
             let (key, at) = (rng.name(&[KEY, "9F9F"]), rng.name(&["kyiv", "lviv", "odesa"]));
             let options = Box::new(SiteLaunchOptions { site: at.into(), ..Default::default() });
             let report = Box::new(saved(&s, node));
-            let (sender, command): (_, Command) = match rng.below(20) {
+            let (sender, command): (_, Command) = match rng.below(23) {
                 0..3 => ("olena", put(|it| it.destination = format!("s3://{at}"))),
                 3 => ("olena", BackupCommand::DeleteDestination { expected: Some(seen) }.into()),
                 4..6 => ("olena", set_secret(seen).into()),
@@ -335,6 +435,8 @@ fn random_commands_survive_snapshots() {
                 }
                 15..17 => ("node-1", BackupCommand::AssignUploader { node: NodeId(node) }.into()),
                 17..19 => ("node-1", BackupCommand::RecordSiteOptions { options }.into()),
+                19..21 => ("olena", abandon(&format!("s3://{at}")).into()),
+                21 => ("node-1", adopt(node, key).into()),
                 _ => ("node-1", recovered().into()),
             };
             let is_start = command == BackupCommand::Start.into();

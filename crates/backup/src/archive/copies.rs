@@ -34,13 +34,17 @@ impl Archive {
         Ok(())
     }
 
-    /// Fails if the original cluster has marked `epoch` as a copy.
+    /// Fails if the original cluster has marked `epoch` as a copy. Also fails within seconds if the
+    /// storage is unreachable, whereas other requests are retried for minutes.
     pub fn check_not_copy(&self, cluster: &str, epoch: u64) -> Result<(), Error> {
-        if !self.catalogue(cluster)?.copies.contains(&epoch) {
+        let name = copy_marker_name(cluster, epoch);
+        let is_marked = self.storage.without_retries()?.get(&name).map(|it| it.is_some());
+        // The marker's name would only distract from the cause.
+        let what = tr!("s3-failed", url = self.url());
+        if !is_marked.map_err(|error| Error { what: what.clone(), ..error })? {
             return Ok(());
         }
-        let url = self.storage.url(&copy_marker_name(cluster, epoch));
-        let (what, why) = (tr!("s3-failed", url = self.url()), tr!("restore-copy-stopped", url));
+        let why = tr!("restore-copy-stopped", url = self.storage.url(&name));
         Err(Error::new(ErrorKind::InvalidArgument, what, why, tr!("remedy-try-again")))
     }
 }

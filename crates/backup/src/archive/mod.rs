@@ -2,10 +2,12 @@
 
 mod catalogue;
 mod copies;
+mod former;
 mod history;
 mod list_parts;
 mod lists;
 mod names;
+mod node_dir;
 mod object_reader;
 mod pool;
 mod retention;
@@ -22,6 +24,7 @@ use self::history::Newest;
 pub use self::lists::{FoundList, FoundLists};
 pub(crate) use self::names::{FileKind, ObjectId, is_archive_file};
 use self::names::{FileName, is_manifest};
+pub use self::node_dir::backups_of_node;
 pub(crate) use self::object_reader::ObjectReader;
 pub(crate) use self::pool::{Pool, decode_references};
 pub use self::retention::{Retained, Retention};

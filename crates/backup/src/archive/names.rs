@@ -25,6 +25,8 @@ pub(crate) enum FileKind {
     Backup,
     /// `TIME-CLUSTER.qc.manifest`: an incremental backup's state and the order of its objects.
     Manifest,
+    /// `CLUSTER.MS.final`, empty: the cluster has stopped updating the lists after this one.
+    Final,
     /// `CLUSTER.MS.erased`: the erasures, objections and revocations at that time.
     WholeList,
     /// `CLUSTER.MS.EPOCH.list`: the same, as the order of shared parts. Since feature level 7.
@@ -53,6 +55,7 @@ impl FileKind {
                 return format!("{}-{cluster}.qc", taken.strftime(TIME_FORMAT));
             }
             Self::Manifest => return Self::Backup.name(cluster, at_ms) + MANIFEST_SUFFIX,
+            Self::Final => "final".into(),
             Self::WholeList => "erased".into(),
             Self::PartedList(epoch) => format!("{epoch}.list"),
             Self::Marker(epoch) => format!("{epoch}.epoch"),
@@ -130,6 +133,7 @@ impl<'a> FileName<'a> {
         let parts: Vec<_> = name.split('.').collect();
         let ([cluster, time], suffix) = parts.split_first_chunk()?;
         let kind = match *suffix {
+            ["final"] => FileKind::Final,
             ["erased"] => FileKind::WholeList,
             [epoch, "list"] => FileKind::PartedList(Epoch::parse(epoch)?),
             [epoch, "epoch"] => FileKind::Marker(Epoch::parse(epoch)?),

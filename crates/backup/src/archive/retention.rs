@@ -106,7 +106,7 @@ impl Archive {
         self.prune_lists(cluster, progress)
     }
 
-    fn delete_backup(
+    pub(super) fn delete_backup(
         &self,
         cluster: &str,
         entry: &Entry,

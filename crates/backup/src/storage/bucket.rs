@@ -278,7 +278,9 @@ impl Bucket {
     ) -> object_store::Result<T> {
         self.block_on(async {
             match self.timeout {
-                Some(limit) => tokio::time::timeout(limit, request).await.map_err(other_error)?,
+                Some(limit) => tokio::time::timeout(limit, request).await.map_err(|_| {
+                    other_error(std::io::Error::other(tr!("scheduler-list-stalled").to_owned()))
+                })?,
                 None => request.await,
             }
         })
@@ -310,17 +312,20 @@ fn is_archived(error: &object_store::Error) -> bool {
     server_message(error).is_some_and(|message| message.starts_with("InvalidObjectState"))
 }
 
-/// Formats the server's error code and message, or else the error with its root cause, such as a
-/// refused connection or an untrusted certificate.
+/// Formats the server's error code and message, or else the server's address with the root cause,
+/// such as a refused connection or an untrusted certificate.
 pub(super) fn describe(error: &dyn std::error::Error) -> String {
     if let Some(message) = server_message(error) {
         return message;
     }
     let root = std::iter::successors(error.source(), |&cause| cause.source()).last();
     let text = error.to_string().replace('\n', " ");
-    match root.map(ToString::to_string).filter(|root| !text.contains(root)) {
-        Some(root) => format!("{text}: {root}"),
-        None => text,
+    let Some(root) = root.map(|root| root.to_string().replace('\n', " ")) else { return text };
+    let mut urls = text.split(' ').filter_map(|word| reqwest::Url::parse(word).ok());
+    match urls.find(|url| url.origin().is_tuple()) {
+        Some(url) => format!("{}: {root}", url.origin().ascii_serialization()),
+        None if text.contains(&root) => text,
+        None => format!("{text}: {root}"),
     }
 }
 

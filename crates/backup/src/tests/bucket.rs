@@ -149,3 +149,19 @@ fn configured_endpoint_cannot_redirect() {
     target.set_nonblocking(true).unwrap();
     assert_eq!(target.accept().unwrap_err().kind(), std::io::ErrorKind::WouldBlock);
 }
+
+#[test]
+fn failing_service_is_reported_at_once_with_a_short_cause() {
+    let listener = TcpListener::bind("127.0.0.1:0").unwrap();
+    let endpoint = format!("http://{}", listener.local_addr().unwrap());
+    let closer = std::thread::spawn(move || {
+        test_support::read_http_head(&mut BufReader::new(listener.accept().unwrap().0)).unwrap();
+        listener
+    });
+    let archive = Archive::s3(&settings(endpoint.clone())).unwrap();
+    let error = archive.check_not_copy(CLUSTER, 1).unwrap_err();
+    assert!(error.why.starts_with(&format!("{endpoint}: ")) && error.why.len() < 100, "{error}");
+    let listener = closer.join().unwrap();
+    listener.set_nonblocking(true).unwrap();
+    assert!(listener.accept().is_err(), "the request is not retried");
+}

@@ -1,6 +1,7 @@
 //! Tests of whole archives, with a sender that has a real state and opaque record files.
 
 mod bucket;
+mod former;
 mod lists;
 mod mock_bucket;
 mod prune;

@@ -177,4 +177,5 @@ channel-secret-invalid = a password or token must have 1 to { $max } bytes and n
 channel-secret-missing = the channel has no credentials; enter them on the Channels screen
 channel-secret-unreadable = the channel's credentials were encrypted with another CA key; enter them again
 backup-destination-lacks-secret = the destination has no secret access key, or its key was encrypted under another CA; set it with `quorumcall snapshot secret`
-backup-key-on-no-node = no reachable node holds the CA key, from which the recovery key is derived; with an offline CA, schedule `quorumcall snapshot save`
+backup-key-on-no-node = no reachable node holds the recovery key; start a voter
+backup-key-not-held = this node does not hold the recovery key

@@ -29,3 +29,5 @@ restore-reading = reading { $backup }
 restore-reapplying = applying the later erasures, objections and revocations
 restore-copy-marked = a restored copy of this cluster uses the same off-site destination, and was marked with { $url }
 restore-copy-stopped = this cluster is a restored copy, and its original uses the destination. Set another destination. If this cluster replaces the original, stop the old nodes and delete { $url }
+restore-list-final = the cluster had stopped updating the list in { $location }, because that node was removed or that destination abandoned
+restore-list-final-remedy = name a current location of backups, or the latest output of `quorumcall customer erased`, with --erased; or accept the outdated list with --erased { $location }

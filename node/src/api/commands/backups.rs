@@ -94,19 +94,7 @@ impl<RT: AsyncRuntime> BackupsService<RT> {
             );
             return Ok(());
         }
-        match self.node.router().call(&submission).await {
-            Answer::Committed { .. } => Ok(()),
-            Answer::Rejected { code, message, values, .. } if code == NOT_PERMITTED => {
-                Err(errors::permission_denied(rejection_error(&code, message, values)))
-            }
-            Answer::Rejected { code, message, values, .. } => {
-                let why = rejection_error(&code, message, values);
-                Err(errors::failed_precondition(error_text!("command-rejected", code; why)))
-            }
-            Answer::Unavailable { message, .. } | Answer::Unknown { message } => {
-                Err(errors::unavailable(errors::relayed(message)))
-            }
-        }
+        require_committed(self.node.router().call(&submission).await)
     }
 
     async fn authority(
@@ -132,6 +120,23 @@ impl<RT: AsyncRuntime> BackupsService<RT> {
                 error_text!("backup-node-lacks-ca-key", node).with_message(released),
             )
         })
+    }
+}
+
+/// Fails unless the command that audits a call was committed.
+pub(crate) fn require_committed(answer: Answer) -> Result<(), Status> {
+    match answer {
+        Answer::Committed { .. } => Ok(()),
+        Answer::Rejected { code, message, values, .. } if code == NOT_PERMITTED => {
+            Err(errors::permission_denied(rejection_error(&code, message, values)))
+        }
+        Answer::Rejected { code, message, values, .. } => {
+            let why = rejection_error(&code, message, values);
+            Err(errors::failed_precondition(error_text!("command-rejected", code; why)))
+        }
+        Answer::Unavailable { message, .. } | Answer::Unknown { message } => {
+            Err(errors::unavailable(errors::relayed(message)))
+        }
     }
 }
 

@@ -15,7 +15,6 @@ use super::StateGauge;
 use crate::api::auth::permissions::AccessRule::AnyOf;
 use crate::api::auth::permissions::Method;
 use crate::api::auth::permissions::ScopePolicy::{Commands, Denied};
-use crate::api::common::ca_key::load_ca;
 use crate::api::common::intake::{MESSAGE_BYTES_MAX, authenticated_caller};
 use crate::api::context::ServiceContext;
 use crate::api::reads::service::Viewer;
@@ -87,15 +86,15 @@ impl<RT: AsyncRuntime> Restores for RestoresService<RT> {
         let mut file_key = None;
         if with_file_key && node.state().view().centre().version() >= acd::level::AUTOMATIC_BACKUPS
         {
-            match load_ca::<RT>(&self.0.secret_store).await {
-                Ok(ca) => {
-                    let passphrase = ca.recovery_key().to_string();
+            match crate::backup::BackupKeys::for_call(node, &self.0.secret_store).await {
+                Ok(keys) => {
+                    let passphrase = keys.recovery.to_string();
                     let iterations = backup::passphrase::iterations(&passphrase);
                     let derived = proto::encrypted::new_file_key(passphrase.as_bytes(), iterations);
                     file_key = Some(derived.map_err(errors::internal)?);
                 }
-                // A cluster whose CA key is offline has no recovery key, and still needs its list.
-                Err(_) if node.state().view().centre().recovery_key().is_none() => {}
+                // A replay takes no backups, and so generates no key.
+                Err(_) if node.state().view().centre().is_replay() => {}
                 Err(status) => return Err(status),
             }
         }

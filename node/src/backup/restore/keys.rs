@@ -2,6 +2,9 @@
 
 use std::path::Path;
 
+use acd::Centre;
+use backup::RecoveryKey;
+
 use super::contents::BackupContents;
 use super::{BackupError, RestorePrompts, RestoreRequest};
 use crate::backup::{Passphrase, sealed};
@@ -63,6 +66,13 @@ impl<'a> Keyring<'a> {
             }
         };
         Ok(())
+    }
+
+    /// Returns the cluster's generated recovery key, if it is among the known secrets.
+    pub fn generated_key(&self, centre: &Centre) -> Option<RecoveryKey> {
+        let current = centre.recovery_key().filter(|key| key.is_generated)?;
+        let mut keys = self.list_passphrases().into_iter().flat_map(|it| RecoveryKey::parse(&it));
+        keys.find(|key| key.fingerprint() == current.fingerprint)
     }
 
     /// Returns every known secret with which a list may be encrypted.

@@ -5,14 +5,16 @@ use std::os::unix::fs::FileTypeExt;
 use std::path::{Path, PathBuf};
 use std::time::UNIX_EPOCH;
 
-use backup::{Archive, Epoch, ErrorKind, FoundList, FoundLists, Progress, SavedList};
+use backup::{
+    Archive, Epoch, ErrorKind, FoundList, FoundLists, Progress, SavedList, backups_of_node,
+};
 use i18n::tr;
 use proto::encrypted::is_encrypted;
 use proto::{erased, files, text_file};
 
 use super::contents::BackupContents;
 use super::keys::Keyring;
-use super::source::{Source, backups_of, open_archive};
+use super::source::Source;
 use super::{BackupError, RestorePrompts, RestoreRequest};
 use crate::backup::destination_directory;
 
@@ -54,7 +56,7 @@ pub(super) fn obtain(
 ) -> Result<Lists, BackupError> {
     if request.lists.is_empty() {
         return match search(source, request, contents, keys, prompts) {
-            Err(missing @ BackupError::ListMissing { .. }) => {
+            Err(missing @ (BackupError::ListMissing { .. } | BackupError::ListFinal { .. })) => {
                 read_named(&[prompts.list()?.ok_or(missing)?], contents, keys, prompts)
             }
             found => found,
@@ -93,12 +95,15 @@ fn search(
 ) -> Result<Lists, BackupError> {
     let destination = contents.centre.backup_settings().map(|it| it.destination.clone());
     let off_site = contents.centre.off_site_backups().and_then(destination_directory);
-    let directories =
-        [source.parent(), request.old_dir.as_deref().map(backups_of), off_site.map(PathBuf::from)];
+    let directories = [
+        source.parent(),
+        request.old_dir.as_deref().map(backups_of_node),
+        off_site.map(PathBuf::from),
+    ];
     let directories = directories.into_iter().flatten().filter(|path| path.read_dir().is_ok());
     let others: Vec<_> = directories.map(|path| Archive::directory(&path)).collect();
     let (mut newest, mut searched) = (Vec::<FoundList>::new(), Vec::new());
-    let mut is_current = false;
+    let (mut is_current, mut final_location) = (false, None);
     for (position, archive) in source.archive().into_iter().chain(&others).enumerate() {
         if searched.contains(&archive.url()) {
             continue;
@@ -108,11 +113,13 @@ fn search(
         if let Some(name) = skipped.into_iter().next() {
             return Err(BackupError::ListUnreadable { why: tr!("restore-list-locked", name) });
         }
+        let is_final = archive.has_final_list(&contents.cluster.to_string())?;
+        final_location = final_location.or_else(|| is_final.then(|| archive.url()));
         for found in lists {
             // A list from before the backup says nothing about the time since, unless it was
             // stored with the backup.
             let is_own = position == 0 && source.archive().is_some();
-            is_current |= is_own || found.written_ms >= contents.head.taken_ms;
+            is_current |= !is_final && (is_own || found.written_ms >= contents.head.taken_ms);
             match newest.iter_mut().find(|it| it.list.erased.epoch == found.list.erased.epoch) {
                 Some(known) if known.written_ms < found.written_ms => *known = found,
                 Some(_) => {}
@@ -123,7 +130,10 @@ fn search(
     let is_searched = |url: &String| searched.iter().any(|it| Path::new(it) == Path::new(url));
     let unused = destination.filter(|url| !is_searched(url));
     if !is_current {
-        return Err(BackupError::ListMissing { destination: unused });
+        return Err(match final_location {
+            Some(location) => BackupError::ListFinal { location },
+            None => BackupError::ListMissing { destination: unused },
+        });
     }
     newest.sort_by_key(|found| found.list.erased.epoch != Some(contents.centre.epoch()));
     let mut lists = Lists { unused, ..Lists::default() };
@@ -176,7 +186,7 @@ fn read_named(
 ) -> Result<Lists, BackupError> {
     let mut lists = Lists::default();
     for path in paths {
-        if let Some(archive) = open_archive(path)? {
+        if let Some(archive) = Archive::open_source(path)? {
             lists.add(read_required(&archive, contents, keys, prompts)?);
         } else if let Some((list, written_ms)) = read_file(path, keys, prompts)? {
             lists.applied.push(AppliedList { name: path.display().to_string(), written_ms });

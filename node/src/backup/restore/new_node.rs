@@ -21,6 +21,7 @@ use super::safeguards::{Reapplied, malformed};
 use super::{BackupError, OpenBackup, RestoreRequest, objections};
 use crate::bootstrap::{CA_FILE, CONFIG_FILE, IDENTITY_FILE, OPERATOR_FILE};
 use crate::config::NodeConfig;
+use crate::daemon::FileSecretStore;
 use crate::environment::RealDisk;
 use crate::identity::{CertificateAuthority, ClusterId, Identity, Validity, write_private};
 use crate::recovery::NewEpoch;
@@ -122,6 +123,9 @@ pub(super) fn create(
     ca.issue_to_node(config.node, Validity::for_node(request.now_ms), rng)?
         .save(&dir.join(IDENTITY_FILE))?;
     ca.save(&dir.join(CA_FILE))?;
+    if let Some(key) = keys.generated_key(&centre).filter(|_| !is_new_ca) {
+        FileSecretStore::new(dir).store_generated_key(&key)?;
+    }
     if needs_identity {
         // The lists may have demoted or revoked some of the backup's admins.
         check_admin(&centre)?;

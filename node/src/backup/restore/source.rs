@@ -8,9 +8,6 @@ use i18n::tr;
 use proto::files;
 
 use super::BackupError;
-use crate::bootstrap::CONFIG_FILE;
-use crate::config::NodeConfig;
-use crate::dir;
 
 /// The backup to restore.
 pub(super) enum Source {
@@ -26,7 +23,9 @@ pub(super) enum Source {
 
 impl Source {
     pub fn open(argument: &Path, progress: &mut dyn Progress) -> Result<Self, BackupError> {
-        let Some(archive) = open_archive(argument)? else { return Ok(Self::File(argument.into())) };
+        let Some(archive) = Archive::open_source(argument)? else {
+            return Ok(Self::File(argument.into()));
+        };
         let stored = archive.select(None, progress)?;
         let is_selected = Path::new(&stored.url).file_name() != argument.file_name();
         Ok(Self::Stored { archive: Box::new(archive), stored, is_selected })
@@ -64,24 +63,4 @@ impl Source {
     pub fn is_stream(&self) -> bool {
         matches!(self, Self::File(path) if files::is_stream(path))
     }
-}
-
-/// Opens the archive that `argument` names. A site's or node's directory stands for its automatic
-/// backups. Returns `None` for any other file, and for a stream.
-pub(super) fn open_archive(argument: &Path) -> Result<Option<Archive>, BackupError> {
-    let is_node =
-        |path: &PathBuf| path.join(CONFIG_FILE).exists() || path.join(dir::BACKUPS).is_dir();
-    let node_dir = [argument.join(dir::SITE_NODE), argument.to_owned()].into_iter().find(is_node);
-    match node_dir {
-        Some(node_dir) if Archive::directory(argument).list(None)?.is_empty() => {
-            Ok(Some(Archive::directory(&backups_of(&node_dir))))
-        }
-        _ => Ok(Archive::open(argument)?),
-    }
-}
-
-/// Returns the directory of a node's automatic backups. A damaged `node.toml` selects the default.
-pub(super) fn backups_of(node_dir: &Path) -> PathBuf {
-    let config = NodeConfig::load(&node_dir.join(CONFIG_FILE));
-    config.map_or_else(|_| node_dir.join(dir::BACKUPS), |config| config.backups_path())
 }

@@ -18,7 +18,7 @@ use storage::snapshots::SNAPSHOT_DIR;
 
 use super::contents::BackupContents;
 use super::{BackupError, RestorePrompts};
-use crate::bootstrap::{CA_FILE, CONFIG_FILE, IDENTITY_FILE, OPERATOR_FILE};
+use crate::bootstrap::{CA_FILE, CONFIG_FILE, IDENTITY_FILE, OPERATOR_FILE, RECOVERY_KEY_FILE};
 use crate::dir;
 use crate::environment::{Disk, DiskFile, RealDisk};
 use crate::identity::write_private;
@@ -29,8 +29,8 @@ pub const KEPT_ENTRIES: [&str; 3] = [dir::ISLANDS, dir::BACKUPS, dir::RECORDINGS
 /// without the disk identity file, the restore may be restarted.
 const RESTORE_MARKER: &str = "restoring";
 /// The files that a restore writes before the disk identity file, which is written last.
-const RESTORED_FILES: [&str; 5] =
-    [DURABLE_POSITION_FILE, CONFIG_FILE, IDENTITY_FILE, CA_FILE, OPERATOR_FILE];
+const RESTORED_FILES: [&str; 6] =
+    [DURABLE_POSITION_FILE, CONFIG_FILE, IDENTITY_FILE, CA_FILE, RECOVERY_KEY_FILE, OPERATOR_FILE];
 const RESTORED_DIRS: [&str; 5] = [LOG_DIR, SNAPSHOT_DIR, RECORD_DIR, SORTED_INDEX_DIR, ASSET_DIR];
 
 /// The new node's directory. Dropping it removes the files of an unfinished restore.

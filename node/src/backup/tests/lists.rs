@@ -85,6 +85,20 @@ fn archive_without_its_lists_stops_the_restore() {
 }
 
 #[test]
+fn list_of_a_removed_node_does_not_pass_for_current() {
+    let world = Fixture::new();
+    world.save_to_archive("backups", true);
+    let archive = Archive::directory(&world.path("backups"));
+    archive.mark_final_list(&CLUSTER.to_string(), centre().0.epoch(), &mut ()).unwrap();
+    let request = || world.searching(&world.path("backups"), &world.recovery_key());
+    assert_stops(&request(), "E-ERASED-MISSING");
+    let named = RestoreRequest { lists: vec![world.path("backups")], ..request() };
+    assert!(!run_once(&named).1, "the operator has accepted the outdated list");
+    world.update_list("old/backups", NOW_MS + 1_000, &world.recovery_key());
+    assert!(run_once(&request()).1);
+}
+
+#[test]
 fn file_needs_a_list_from_after_the_backup() {
     let world = Fixture::new();
     let request = world.searching(&world.save(Some(SECRET)), SECRET);

@@ -41,6 +41,6 @@ pub(super) fn check(location: &Location, taken_ms: u64, worker: &Worker) -> Resu
     let root = scratch_root(scheduler);
     create_directory(&root)?;
     let scratch = tempfile::tempdir_in(&root).map_err(JobFailure::other)?;
-    let passphrase = scheduler.ca()?.recovery_key().to_string();
+    let passphrase = scheduler.passphrase()?;
     Ok(check_restore(&archive, stored, &passphrase, scratch.path(), &mut progress)?)
 }

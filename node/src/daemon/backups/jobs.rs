@@ -25,8 +25,8 @@ pub(super) async fn run(location: &Arc<Location>) {
             (records, records_checked) = (completeness(scheduler), Instant::now());
         }
         let conditions = conditions(location, started, records);
-        let is_current = scheduler.is_current();
-        let job = is_current.then(|| schedule.next(&mut location.report(), conditions)).flatten();
+        let is_ready = scheduler.is_current() && !awaits_registration(location);
+        let job = is_ready.then(|| schedule.next(&mut location.report(), conditions)).flatten();
         let ended =
             || Conditions { uptime: started.elapsed(), now: scheduler.node.now(), ..conditions };
         match job {
@@ -77,6 +77,13 @@ pub(super) async fn run(location: &Arc<Location>) {
     }
 }
 
+/// Returns whether the state has yet to record that the destination is in use. Without that record, a
+/// change of the destination would forget its backups.
+fn awaits_registration(location: &Location) -> bool {
+    let is_reached = location.report().is_reached;
+    is_reached && location.scheduler.read(|it| it.off_site_backups().is_none_or(|it| !it.is_used))
+}
+
 /// Runs a job on a worker thread, and logs its failure.
 async fn execute<T: Send + 'static>(
     location: &Arc<Location>,
@@ -97,7 +104,7 @@ fn conditions(location: &Location, started: Instant, records: Records) -> Condit
         let earlier = centre.members().filter(|(node, _)| node.id < scheduler.id());
         (earlier.count() as u32, centre.backup_request())
     });
-    let origin = match scheduler.node.has_ca_key() {
+    let origin = match scheduler.has_key() {
         true => Origin::Own(records),
         false if location.is_local() => uploader(scheduler).map_or(Origin::None, Origin::Voter),
         false => Origin::None,

@@ -39,7 +39,7 @@ pub(super) async fn run(location: &Arc<Location>) {
     loop {
         sleep(POLL_INTERVAL).await;
         // A node without the key mirrors a voter's list.
-        if location.report().count == 0 || !scheduler.node.has_ca_key() {
+        if location.report().count == 0 || !scheduler.has_key() {
             continue;
         }
         let version = Some(scheduler.read(ListVersion::of));
@@ -96,7 +96,7 @@ async fn write(location: Arc<Location>, as_of: LogTime) -> Result<(), JobFailure
     let epoch = location.scheduler.read(|centre| Epoch::of(centre, as_of.0));
     let job = worker::run(Priority::Normal, move |worker| {
         let (scheduler, archive) = (&location.scheduler, location.open()?);
-        let keys = scheduler.keys(&scheduler.ca()?);
+        let keys = scheduler.keys()?;
         let mut progress = worker.with_reserve(location.minimal_reserve());
         Ok(archive.write_list(&list, epoch, as_of.0, &keys, &mut progress)?)
     });

@@ -11,11 +11,12 @@ use i18n::tr;
 
 use super::Scheduler;
 use super::failure::JobFailure;
+use super::machine::machine_id;
 use super::space::{BACKUP_RESERVE_PERCENT, MINIMAL_RESERVE_PERCENT, Reserve, is_network_share};
 use crate::backup::{destination_directory, open_destination};
 use crate::dir;
 
-/// This node's own directory, or the off-site destination.
+/// This node's own directory, or the current or a former off-site destination.
 pub(super) struct Location {
     pub scheduler: Arc<Scheduler>,
     /// `None` for the node's own directory.
@@ -32,7 +33,11 @@ impl Location {
         let dir = &scheduler.backups_dir;
         let dir = std::path::absolute(dir).unwrap_or_else(|_| dir.clone());
         let directory = clip_detail(&dir.to_string_lossy());
-        let report = Mutex::new(BackupReport { directory, ..stored.unwrap_or_default() });
+        let report = Mutex::new(BackupReport {
+            directory,
+            machine: machine_id(),
+            ..stored.unwrap_or_default()
+        });
         let epoch = scheduler.read(|centre| centre.epoch());
         Arc::new(Self { scheduler: scheduler.clone(), off_site: None, epoch, report })
     }
@@ -89,10 +94,10 @@ impl Location {
     }
 
     /// Opens the archive, and creates the node's own directory if necessary. Fails for the off-site
-    /// destination if this cluster is a copy whose original uses it. Blocks.
+    /// destination if it is unreachable, or if this cluster is a copy whose original uses it. Blocks.
     pub fn open(&self) -> Result<Archive, JobFailure> {
         if let Some(off_site) = &self.off_site {
-            let archive = open_destination(&self.scheduler.ca()?, off_site)?;
+            let archive = open_destination(&self.scheduler.backup_keys()?, off_site)?;
             archive.check_not_copy(&self.scheduler.cluster, self.epoch)?;
             return Ok(archive);
         }

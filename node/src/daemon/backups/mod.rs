@@ -14,9 +14,12 @@
 mod check;
 mod copies;
 mod failure;
+mod former;
 mod jobs;
+mod key;
 mod lists;
 mod location;
+mod machine;
 mod mirror;
 mod recordings;
 mod reports;
@@ -33,6 +36,7 @@ use std::time::Duration;
 
 use acd::features::backups::OffSiteBackups;
 use acd::level::AUTOMATIC_BACKUPS;
+use backup::Archive;
 
 use self::location::Location;
 pub(super) use self::scheduler::Scheduler;
@@ -40,11 +44,34 @@ pub(super) use self::scheduler::Scheduler;
 const POLL_INTERVAL: Duration = Duration::from_secs(1);
 
 /// Takes backups until the future is dropped, which also cancels the running jobs.
-pub(super) async fn run(scheduler: Scheduler) {
-    let scheduler = Arc::new(scheduler);
+pub(super) async fn run(scheduler: Arc<Scheduler>) {
     check::remove_leftovers(&scheduler).await;
     wait_for(|| is_enabled(&scheduler).then_some(())).await;
-    tokio::join!(maintain(Location::local(&scheduler)), upload_when_assigned(&scheduler));
+    // The first report must not disown a stored key.
+    key::reconcile(&scheduler, Duration::ZERO).await;
+    tokio::join!(
+        key::run(&scheduler),
+        maintain(Location::local(&scheduler)),
+        upload_when_assigned(&scheduler),
+        former::run(&scheduler),
+    );
+}
+
+/// Marks the list of a removed node as final, so that no restore takes it for current, and deletes the
+/// node's copy of a generated key.
+pub(super) async fn on_removed(scheduler: Arc<Scheduler>) {
+    let finished = worker::run(worker::Priority::Normal, move |mut worker| {
+        if scheduler.backups_dir.is_dir() {
+            let (archive, epoch) =
+                (Archive::directory(&scheduler.backups_dir), scheduler.read(|it| it.epoch()));
+            archive.mark_final_list(&scheduler.cluster, epoch, &mut worker)?;
+        }
+        key::delete_unless_last(&scheduler)
+    });
+    if let Err(failure) = finished.await {
+        let error = failure.detail;
+        tracing::error!(error, "failed to retire this node's backups: delete them manually");
+    }
 }
 
 /// Returns whether the upgrade is finalised, and this node has caught up with the cluster.

@@ -38,7 +38,10 @@ pub(super) async fn run(location: &Arc<Location>) {
 }
 
 /// Submits a command as this node. Generic and boxed, so that rustc can prove it `Send`.
-fn submit<RT: AsyncRuntime>(node: &Node<RT>, command: BackupCommand) -> BoxFuture<'_, Answer> {
+pub(super) fn submit<RT: AsyncRuntime>(
+    node: &Node<RT>,
+    command: BackupCommand,
+) -> BoxFuture<'_, Answer> {
     let submission = Submission::new(node.principal().clone(), command.into());
     Box::pin(async move { node.call(&submission).await })
 }
@@ -47,12 +50,16 @@ async fn due_report(location: &Location) -> Option<BackupCommand> {
     let scheduler = location.scheduler.clone();
     let (node, report) = (scheduler.id(), Box::new(location.report().clone()));
     if let Some(off_site) = &location.off_site {
-        let stored = scheduler.read(|centre| centre.off_site_backups()?.report.clone());
+        let stored = scheduler.read(|centre| {
+            let mut all =
+                centre.former_backup_destinations().iter().chain(centre.off_site_backups());
+            all.find(|it| it.revision == off_site.revision).map(|it| it.report.clone())
+        })?;
         let revision = Revision(off_site.revision);
         let is_due = stored.unwrap_or_default() != *report;
         return is_due.then_some(BackupCommand::ReportOffSite { revision, report });
     }
-    let has_key = scheduler.node.has_ca_key();
+    let has_key = scheduler.has_key();
     let is_due = scheduler.read(|centre| {
         let stored = centre.node_backups(node).map(|it| (it.has_key, it.report.as_ref()));
         centre.node(node).is_some() && stored != Some((has_key, Some(&*report)))
@@ -60,7 +67,7 @@ async fn due_report(location: &Location) -> Option<BackupCommand> {
     if !is_due {
         return None;
     }
-    let load = move || Label::new(&scheduler.ca().ok()?.recovery_key().fingerprint()).ok();
+    let load = move || Label::new(&scheduler.backup_keys().ok()?.recovery.fingerprint()).ok();
     let fingerprint = tokio::task::spawn_blocking(load).await.ok()?;
     Some(BackupCommand::ReportLocal { node, fingerprint, report })
 }

@@ -13,6 +13,7 @@ use super::worker::Worker;
 pub(super) struct Inventory {
     /// When the backups were taken, newest first.
     times: Vec<u64>,
+    is_off_site: bool,
     is_on_node_machine: bool,
 }
 
@@ -22,7 +23,8 @@ impl Inventory {
         report.newest.take_if(|newest| !self.times.contains(&newest.taken_ms));
         report.count = self.times.len() as u32;
         report.oldest_ms = self.times.last().copied();
-        report.is_on_node_machine = self.is_on_node_machine;
+        (report.is_reached, report.is_on_node_machine) =
+            (self.is_off_site, self.is_on_node_machine);
     }
 }
 
@@ -42,8 +44,9 @@ pub(super) fn rotate(
     if let Some(reserve) = location.backup_reserve().filter(|_| location.is_local()) {
         while reserve.admit(0).is_err() && delete_oldest(&archive, cluster, worker)? {}
     }
-    let is_on_node_machine = !location.is_local() && location.is_on_node_machine();
-    Ok(Inventory { times: backup_times(&archive, cluster)?, is_on_node_machine })
+    let is_off_site = !location.is_local();
+    let is_on_node_machine = is_off_site && location.is_on_node_machine();
+    Ok(Inventory { times: backup_times(&archive, cluster)?, is_off_site, is_on_node_machine })
 }
 
 /// Deletes the oldest backup, unless it is the only one. Returns whether one was deleted. Blocks.
@@ -63,7 +66,7 @@ pub(super) fn delete_oldest(
 }
 
 /// Lists the incremental backups, newest first. Single-file backups are manual.
-fn backup_times(archive: &Archive, cluster: &str) -> Result<Vec<u64>, JobFailure> {
+pub(super) fn backup_times(archive: &Archive, cluster: &str) -> Result<Vec<u64>, JobFailure> {
     let backups = archive.list(Some(cluster))?.into_iter();
     Ok(backups.filter(|it| it.incremental).map(|it| it.taken_ms).collect())
 }
@@ -146,7 +149,8 @@ mod tests {
     #[test]
     fn deleted_backup_leaves_the_report() {
         let mut report = report(24);
-        Inventory { times: vec![9, 5], is_on_node_machine: false }.apply_to(&mut report);
+        Inventory { times: vec![9, 5], is_off_site: false, is_on_node_machine: false }
+            .apply_to(&mut report);
         assert_eq!((report.newest, report.count, report.oldest_ms), (None, 2, Some(5)));
     }
 }

@@ -21,30 +21,31 @@ use crate::backup::{
     BackupChunks, BackupOptions, Passphrase, StoredObjects, check_events, seal, start_backup,
 };
 use crate::errors;
+use crate::identity::SecretStore as _;
 use crate::node::Node;
 use crate::runtime::TokioRuntime;
 
 /// Takes a backup and verifies it. Blocks.
 pub(super) fn save(location: &Arc<Location>, worker: &Worker) -> Result<SavedBackup, JobFailure> {
     let (scheduler, archive) = (&location.scheduler, location.open()?);
-    let ca = scheduler.ca()?;
-    let passphrase = Passphrase::new(&ca.recovery_key().to_string())?;
-    let sealed_ca = seal(&ca, &passphrase).map_err(JobFailure::other)?;
+    let (passphrase, keys) = (Passphrase::new(&scheduler.passphrase()?)?, scheduler.keys()?);
+    let ca = scheduler.secret_store.authority().map_err(JobFailure::other)?;
+    let sealed_ca = ca.map(|ca| seal(&ca, &passphrase)).transpose().map_err(JobFailure::other)?;
     let mut progress = worker.with_reserve(location.backup_reserve());
     if archive.list(Some(&scheduler.cluster))?.is_empty() {
         let node = scheduler.node.clone();
         progress.admit(worker.call(async move { history_bytes(&node) })?)?;
     }
     let mut source = NodeSource { node: scheduler.node.clone(), worker, sealed_ca, chunks: None };
-    let summary: Summary = with_room(location, &archive, worker, || {
-        archive.save(&mut source, &scheduler.keys(&ca), &mut progress)
-    })?;
+    let summary: Summary =
+        with_room(location, &archive, worker, || archive.save(&mut source, &keys, &mut progress))?;
     Ok(SavedBackup {
         taken_ms: summary.taken_ms,
         index: summary.index,
         node: scheduler.node.number(),
         written_bytes: summary.uploaded_bytes,
         is_incomplete: !summary.missing_records.is_empty(),
+        lacks_ca_key: !summary.authority,
     })
 }
 
@@ -74,7 +75,7 @@ pub(super) fn with_room<T>(
 struct NodeSource<'a> {
     node: Node<TokioRuntime>,
     worker: &'a Worker,
-    sealed_ca: SealedAuthority,
+    sealed_ca: Option<SealedAuthority>,
     chunks: Option<BackupChunks>,
 }
 
@@ -88,7 +89,7 @@ impl Source for NodeSource<'_> {
     ) -> Result<String, JobFailure> {
         let too_many = || error_text!("backup-objects-invalid", max = STORED_OBJECTS_MAX).message;
         let stored = StoredObjects::parse(&stored).ok_or_else(|| JobFailure::other(too_many()))?;
-        let (node, sealed_ca) = (self.node.clone(), Some(self.sealed_ca.clone()));
+        let (node, sealed_ca) = (self.node.clone(), self.sealed_ca.clone());
         let started = self.worker.call(async move {
             check_events(&node).await.map_err(errors::unavailable)?;
             // A backup with gaps is marked as incomplete, and is better than none.

@@ -248,7 +248,7 @@ impl Schedule {
                 (self.save, self.mirrored) = (Backoff::default(), Some(voter));
                 (report.failure, report.list_failure) = (None, None);
                 // A former voter cannot repeat a failed check.
-                report.check = None;
+                (report.check, report.check_skipped) = (None, None);
                 report.list_ms = report.list_ms.max(list_ms);
             }
             Err(failure) => {
@@ -306,9 +306,12 @@ impl Schedule {
             Ok(()) => None,
             Err(failure) => {
                 let is_final = self.check.on_failure(&failure, uptime, RETRY_DELAY_MAX);
-                // A lack of scratch space says nothing about the backup. It leads to the alarm about
-                // an overdue check.
-                if !is_final || failure.kind == FailureKind::NoSpace {
+                // A lack of scratch space says nothing about the backup.
+                if failure.kind == FailureKind::NoSpace {
+                    report.check_skipped = Some(failure.into_reported(now));
+                    return;
+                }
+                if !is_final {
                     return;
                 }
                 // The check has marked the damaged objects, so one more backup repairs them.
@@ -316,7 +319,7 @@ impl Schedule {
                 Some(failure.detail)
             }
         };
-        self.check = Backoff::default();
+        (self.check, report.check_skipped) = (Backoff::default(), None);
         report.check = Some(RestoreCheck { at_ms: now.0, backup: Some(backup), error });
     }
 }

@@ -1,7 +1,7 @@
 //! The node, its directories and its keys, which all backup jobs share.
 
 use std::path::PathBuf;
-use std::sync::Arc;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use acd::Centre;
 use acd::features::backups::FailureKind;
@@ -10,7 +10,9 @@ use backup::Keys;
 use i18n::error_text;
 
 use super::failure::JobFailure;
-use crate::identity::{CertificateAuthority, ClusterId, SecretStore};
+use crate::backup::BackupKeys;
+use crate::daemon::FileSecretStore;
+use crate::identity::ClusterId;
 use crate::node::{NORMAL_LAG_MAX, Node};
 use crate::runtime::TokioRuntime;
 
@@ -21,18 +23,26 @@ pub(in crate::daemon) struct Scheduler {
     pub(super) cluster: String,
     pub(super) data_dir: PathBuf,
     pub(super) backups_dir: PathBuf,
-    secret_store: Arc<dyn SecretStore>,
+    pub(super) secret_store: Arc<FileSecretStore>,
+    stored_fingerprint: Mutex<Option<String>>,
 }
 
 impl Scheduler {
     pub fn new(
         node: Node<TokioRuntime>,
-        secret_store: Arc<dyn SecretStore>,
+        secret_store: Arc<FileSecretStore>,
         data_dir: PathBuf,
         backups_dir: PathBuf,
     ) -> Self {
         let cluster = ClusterId(node.directory().own_identity().cluster).to_string();
-        Self { node, cluster, data_dir, backups_dir, secret_store }
+        Self {
+            node,
+            cluster,
+            data_dir,
+            backups_dir,
+            secret_store,
+            stored_fingerprint: Mutex::default(),
+        }
     }
 
     pub(super) fn id(&self) -> NodeId {
@@ -48,15 +58,40 @@ impl Scheduler {
         self.node.has_quorum() && self.node.freshness().lag <= NORMAL_LAG_MAX
     }
 
-    /// Loads the CA. Blocks.
-    pub(super) fn ca(&self) -> Result<CertificateAuthority, JobFailure> {
-        let ca = self.secret_store.authority().map_err(JobFailure::other)?;
-        let message = || error_text!("ca-key-not-held").message;
-        ca.ok_or_else(|| JobFailure::new(FailureKind::NoKey, &message()))
+    /// Returns the fingerprint of the cluster's recovery key, if that is generated.
+    pub(super) fn generated_fingerprint(&self) -> Option<String> {
+        self.read(|it| Some(it.recovery_key().filter(|key| key.is_generated)?.fingerprint.clone()))
     }
 
-    /// Returns the keys that encrypt the backups.
-    pub(super) fn keys(&self, ca: &CertificateAuthority) -> Keys {
-        Keys::derive(&ca.recovery_key().to_string(), &self.cluster)
+    /// Returns the fingerprint of the generated key on this node's disk.
+    pub(super) fn stored_fingerprint(&self) -> MutexGuard<'_, Option<String>> {
+        self.stored_fingerprint.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Returns whether this node has the recovery key.
+    pub(super) fn has_key(&self) -> bool {
+        match self.generated_fingerprint() {
+            None => self.node.has_ca_key(),
+            current => *self.stored_fingerprint() == current,
+        }
+    }
+
+    /// Loads the cluster's keys. Blocks.
+    pub(super) fn backup_keys(&self) -> Result<BackupKeys, JobFailure> {
+        let current = self.read(|centre| centre.recovery_key().cloned());
+        let keys = BackupKeys::load(&*self.secret_store, current.as_ref());
+        let message = || error_text!("backup-key-not-held").message;
+        keys.map_err(JobFailure::other)?
+            .ok_or_else(|| JobFailure::new(FailureKind::NoKey, &message()))
+    }
+
+    /// Loads the recovery key as a passphrase. Blocks.
+    pub(super) fn passphrase(&self) -> Result<String, JobFailure> {
+        Ok(self.backup_keys()?.recovery.to_string())
+    }
+
+    /// Loads the keys that encrypt an archive's files. Blocks.
+    pub(super) fn keys(&self) -> Result<Keys, JobFailure> {
+        Ok(Keys::derive(&self.passphrase()?, &self.cluster))
     }
 }

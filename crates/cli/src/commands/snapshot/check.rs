@@ -61,7 +61,7 @@ fn check(
     // An empty page names the epoch. Without it, the check selects the backup that a restore would.
     let page = connection.read(ListErasuresRequest { linearizable: false, after: Some(u64::MAX) });
     let (cluster, epoch) = (connection.identity().cluster.as_str(), page.ok().map(|it| it.epoch));
-    let (archive, progress) = (Archive::open(path)?, &mut TerminalProgress(terminal));
+    let (archive, progress) = (Archive::open_source(path)?, &mut TerminalProgress(terminal));
     let mut reader = match &archive {
         Some(archive) => {
             archive.reader(&archive.select(Some((cluster, epoch)), progress)?, progress)?

@@ -33,7 +33,7 @@ pub(super) fn run(
     InspectArgs { file: path, passphrase_file }: &InspectArgs,
     terminal: &mut dyn Terminal,
 ) -> Result<String, Failure> {
-    let (archive, progress) = (Archive::open(path)?, &mut TerminalProgress(terminal));
+    let (archive, progress) = (Archive::open_source(path)?, &mut TerminalProgress(terminal));
     let mut reader = match &archive {
         Some(archive) => archive.reader(&archive.select(None, progress)?, progress)?,
         None => BackupReader::from_file(path, open_file(path)?)?,

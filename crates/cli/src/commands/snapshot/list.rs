@@ -35,6 +35,7 @@ impl Printable for BackupList {
 }
 
 pub(super) fn run(options: &Options, args: &ListArgs) -> Result<String, Failure> {
-    let archive = Archive::open_location(&args.url)?;
+    let of_node = Archive::open_node_dir(&args.url)?;
+    let archive = of_node.map_or_else(|| Archive::open_location(&args.url), Ok)?;
     print(&BackupList { backups: archive.list(None)? }, options.output)
 }

@@ -1,14 +1,15 @@
 //! Automatic backups and the recovery key. `/v1/config` edits the off-site destination.
 
+use acd::features::backups::limits::KEEP_DEFAULT;
 use client::backups::{BackupLocation, BackupOverview};
 use client::{Client, ClientError, ExportedKey};
 use hyper::{HeaderMap, Response};
 use i18n::backups::{describe_problem, describe_remedy};
 use i18n::{Language, localise_received};
 use proto::api::v1 as api;
-use proto::stored::v1::BackupCommand;
 use proto::stored::v1::any_command::Command as Group;
-use proto::stored::v1::backup_command::{Command, ConfirmKey, Start};
+use proto::stored::v1::backup_command::{AbandonDestination, Command, ConfirmKey, Start};
+use proto::stored::v1::{BackupCommand, BackupSettings};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
@@ -66,6 +67,15 @@ struct NewBackupSecret {
     reason: Reason,
 }
 
+/// A former off-site destination, as the status names it.
+#[derive(Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+struct AbandonedDestination {
+    destination: String,
+    endpoint: Option<String>,
+    reason: Reason,
+}
+
 /// The result of the off-site destination's connection test.
 #[derive(Serialize, JsonSchema)]
 struct DestinationTest {
@@ -115,9 +125,17 @@ pub(super) fn routes() -> Vec<Route> {
             .with_docs(
                 "testBackupDestination",
                 "Test the off-site destination from the node that uploads",
-                "Requires the admin role and a user session.",
+                ADMIN_ROLES,
             )
             .with_response::<DestinationTest>(&[(200, "The test was run.")]),
+        Route::action("/v1/admin/backups/abandon", abandon)
+            .calls("AutomaticBackups/Submit")
+            .with_docs(
+                "abandonBackupDestination",
+                "Stop updating and expiring the backups at a former destination",
+                ADMIN_ROLES,
+            )
+            .with_body::<AbandonedDestination>(),
         Route::post("/v1/admin/recovery-key", Access::Session, export_key)
             .calls("AutomaticBackups/ExportKey")
             .with_docs("exportRecoveryKey", "Get the recovery key", ADMIN_ROLES)
@@ -149,9 +167,12 @@ async fn status(
     let status = read_status(&context, query.parse_bool(LINEARIZABLE.name)?).await?;
     let (mut overview, language) = (BackupOverview::from(&status), language_of(&headers));
     let local = overview.nodes.iter_mut().map(|it| &mut it.backups);
+    let local = local.chain(overview.former.iter_mut().map(|it| &mut it.backups));
     for location in local.chain(overview.off_site.as_mut().map(|it| &mut it.backups)) {
         localise_errors(location, language);
     }
+    let copies = overview.off_site.as_mut().and_then(|it| it.recording_copies.as_mut());
+    copies.into_iter().for_each(|it| localise_error(&mut it.error, language));
     let advise = |problem: &api::BackupProblem| BackupAdvice {
         problem: describe_problem(problem),
         remedy: describe_remedy(problem),
@@ -166,8 +187,14 @@ async fn status(
 
 /// Translates the errors of a location, which nodes report in English.
 fn localise_errors(location: &mut BackupLocation, language: Language) {
-    let errors = [&mut location.error, &mut location.list_error, &mut location.check_error];
-    for error in errors.into_iter().flatten() {
+    let BackupLocation { error, list_error, check_error, check_skipped, .. } = location;
+    for error in [error, list_error, check_error, check_skipped] {
+        localise_error(error, language);
+    }
+}
+
+fn localise_error(error: &mut Option<String>, language: Language) {
+    if let Some(error) = error {
         *error = language.scope(|| localise_received(error.as_str()).into_owned());
     }
 }
@@ -182,6 +209,17 @@ async fn start(
 ) -> Result<Response<Body>, Problem> {
     let command = group(Command::Start(Start {}));
     context.submit_change(&idempotency, reason.and_then(Into::into), command).await
+}
+
+async fn abandon(
+    context: RequestContext,
+    Change(idempotency, former): Change<AbandonedDestination>,
+) -> Result<Response<Body>, Problem> {
+    let AbandonedDestination { destination, endpoint, reason } = former;
+    let settings =
+        BackupSettings { destination, endpoint, keep_ms: KEEP_DEFAULT.0, ..Default::default() };
+    let command = Command::AbandonDestination(AbandonDestination { settings: Some(settings) });
+    context.submit_change(&idempotency, reason.into(), group(command)).await
 }
 
 async fn set_secret(
@@ -202,7 +240,7 @@ async fn set_secret(
 }
 
 async fn test(context: RequestContext) -> Result<Response<Body>, Problem> {
-    let error = match context.query(api::TestBackupDestinationRequest {}).await {
+    let error = match context.query(api::TestBackupDestinationRequest::default()).await {
         Ok(_) => None,
         Err(ClientError::Failed { code: Code::FailedPrecondition, message }) => Some(message),
         Err(error) => return Err(error.into()),

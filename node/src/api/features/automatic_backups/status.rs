@@ -1,9 +1,21 @@
 //! Builds the status of the automatic backups.
 
+use std::time::Duration;
+
 use acd::Centre;
 use acd::features::backups::OffSiteBackups;
 use acd::level;
+use openraft_rt::AsyncRuntime;
 use proto::api::v1 as api;
+
+use crate::node::Node;
+
+/// The time without a response to probes after which no backup is expected from a node.
+const UNREACHABLE_AFTER: Duration = Duration::from_secs(10);
+
+fn without_secret(off_site: &OffSiteBackups) -> OffSiteBackups {
+    OffSiteBackups { sealed_secret: None, ..off_site.clone() }
+}
 
 /// Returns the status, without its freshness.
 pub(super) fn status(centre: &Centre, with_history: bool) -> api::BackupStatus {
@@ -22,7 +34,8 @@ pub(super) fn status(centre: &Centre, with_history: bool) -> api::BackupStatus {
         freshness: None,
         is_enabled: true,
         nodes: nodes.collect(),
-        off_site: off_site.map(|it| OffSiteBackups { sealed_secret: None, ..it.clone() }),
+        off_site: off_site.map(without_secret),
+        former: centre.former_backup_destinations().iter().map(without_secret).collect(),
         has_secret: off_site.is_some_and(|it| it.sealed_secret.is_some()),
         uploader: centre.backup_uploader().map(|node| node.0),
         key: centre.recovery_key().cloned(),
@@ -30,6 +43,18 @@ pub(super) fn status(centre: &Centre, with_history: bool) -> api::BackupStatus {
         history: history.to_vec(),
         checks: checks.to_vec(),
         expire_by_ms: centre.backups_expire_by(centre.now()).map(|time| time.0),
+    }
+}
+
+/// Marks the nodes that are down as inactive. The state knows only of whole sites.
+pub(super) fn mark_unreachable_nodes<RT: AsyncRuntime>(
+    status: &mut api::BackupStatus,
+    node: &Node<RT>,
+) {
+    let readings = node.peer_probes().aged_readings();
+    for peer in status.nodes.iter_mut().filter(|it| it.node != node.number()) {
+        peer.is_inactive |=
+            readings.get(&peer.node).is_none_or(|(_, age)| *age > UNREACHABLE_AFTER);
     }
 }
 

@@ -8,6 +8,7 @@ use proto::peer::v1::backup_uploader_server::BackupUploader;
 use tonic::{Request, Response, Status};
 
 use crate::api::context::ServiceContext;
+use crate::backup::BackupKeys;
 use crate::errors;
 use crate::rpc::Caller;
 
@@ -21,7 +22,7 @@ pub(super) async fn test_on_uploader<RT: AsyncRuntime>(context: &ServiceContext<
     match remote.and_then(|it| Some((it, node.directory().get(it)?))) {
         Some((uploader, member)) => {
             let mut client = node.peers().uploader_client(uploader, &member);
-            let response = client.test_destination(TestBackupDestinationRequest {}).await?;
+            let response = client.test_destination(TestBackupDestinationRequest::default()).await?;
             Ok(Response::new(response.into_inner()))
         }
         None => test_here(context).await,
@@ -32,7 +33,8 @@ async fn test_here<RT: AsyncRuntime>(context: &ServiceContext<RT>) -> TestResult
     let off_site = context.node.catch_up().await?.centre().off_site_backups().cloned();
     let off_site = off_site
         .ok_or_else(|| errors::failed_precondition(error_text!("backup-no-destination")))?;
-    crate::backup::test_destination::<RT>(&context.secret_store, &off_site).await?;
+    let keys = BackupKeys::for_call(&context.node, &context.secret_store).await?;
+    crate::backup::test_destination::<RT>(keys, off_site).await?;
     Ok(Response::new(TestBackupDestinationResponse { node: context.node.number() }))
 }
 

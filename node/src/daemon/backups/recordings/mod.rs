@@ -5,6 +5,7 @@
 //!
 //! | the part is | the pass |
 //! |---|---|
+//! | in both places | reads back a sample, and replaces damaged copies |
 //! | only on the holder | uploads it, if the settings include recordings |
 //! | only off-site, and expired or erased | retires it, and deletes it once the earlier backups have expired |
 //! | only off-site, and still kept | restores it to the holder |
@@ -19,7 +20,11 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
-use self::objects::RecordingObjects;
+use acd::features::backups::RecordingCopies;
+use backup::Archive;
+use i18n::{Language, tr};
+
+use self::objects::{ObjectKind, RecordingObjects};
 use self::pass::{BackupTimes, Pass, PassOutcome};
 use super::failure::JobFailure;
 use super::location::Location;
@@ -64,16 +69,22 @@ pub(super) async fn run(location: &Arc<Location>) {
         let times = wait_for(|| backup_times(location).filter(|it| Some(*it) != completed)).await;
         match run_pass(location.clone(), times).await {
             Ok(outcome) => {
-                if outcome != PassOutcome::default() {
+                let damaged = outcome.as_ref().map_or(0, |it| it.damaged);
+                flag.set(damaged > 0);
+                let why = || tr!("scheduler-recordings-damaged", count = damaged);
+                let error = (damaged > 0).then(|| Language::English.scope(why));
+                let compared_ms = Some(location.scheduler.node.now().0);
+                location.report().recordings = outcome.map(|outcome| {
                     tracing::info!(?outcome, "compared the off-site recordings with a holder");
-                }
-                flag.set(outcome.damaged > 0);
+                    RecordingCopies { compared_ms, parts: outcome.kept, error }
+                });
                 (completed, delay) = (Some(times), RETRY_DELAY_MIN);
             }
             Err(JobFailure { detail, .. }) => {
                 tracing::warn!(why = detail, "off-site backup of recordings failed; will retry");
                 if delay >= ALARM_DELAY {
                     flag.set(true);
+                    location.report().recordings.get_or_insert_default().error = Some(detail);
                 }
                 tokio::time::sleep(delay).await;
                 delay = RETRY_DELAY_MAX.min(2 * delay);
@@ -91,17 +102,36 @@ fn backup_times(location: &Location) -> Option<BackupTimes> {
     Some(BackupTimes { newest_ms, oldest_ms, restore })
 }
 
-async fn run_pass(location: Arc<Location>, times: BackupTimes) -> Result<PassOutcome, JobFailure> {
+/// Deletes all recordings of a former destination. Returns `false` if some are locked. Blocks.
+pub(super) fn delete_all(location: &Location, archive: &Archive) -> Result<bool, JobFailure> {
+    let (keys, mut is_empty) = (location.scheduler.keys()?, true);
+    let objects = RecordingObjects::new(archive.storage(), &keys, &location.scheduler.cluster);
+    for day in objects.days()? {
+        for part in objects.parts(day)?.values() {
+            is_empty &= objects.delete(part, ObjectKind::Transcribed)?;
+        }
+        if is_empty {
+            objects.remove_day(day)?;
+        }
+    }
+    Ok(is_empty)
+}
+
+/// Returns `None` if the destination neither has nor receives recordings.
+async fn run_pass(
+    location: Arc<Location>,
+    times: BackupTimes,
+) -> Result<Option<PassOutcome>, JobFailure> {
     let access = BackupAccess::new(&location.scheduler.node);
     let settings = location.off_site.as_ref().and_then(|off_site| off_site.settings.as_ref());
     let uploads = settings.is_some_and(|settings| settings.recordings);
     worker::run(Priority::Background, move |worker| {
         let (scheduler, archive) = (&location.scheduler, location.open()?);
-        let keys = scheduler.keys(&scheduler.ca()?);
+        let keys = scheduler.keys()?;
         let objects = RecordingObjects::new(archive.storage(), &keys, &scheduler.cluster);
         let days = objects.days()?;
         if !uploads && days.is_empty() {
-            return Ok(PassOutcome::default());
+            return Ok(None);
         }
         let percent = match location.is_on_node_machine() {
             true => BACKUP_RESERVE_PERCENT + HEADROOM_PERCENT,
@@ -109,7 +139,7 @@ async fn run_pass(location: Arc<Location>, times: BackupTimes) -> Result<PassOut
         };
         let directory = location.off_site.as_ref().and_then(destination_directory);
         let worker = worker.with_reserve(directory.map(|dir| Reserve::new(dir, percent)));
-        Pass::new(objects, access?, worker, times, uploads).run(days)
+        Pass::new(objects, access?, worker, times, uploads).run(days).map(Some)
     })
     .await
 }

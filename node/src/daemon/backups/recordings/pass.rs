@@ -14,6 +14,9 @@ use super::objects::{ArchivedPart, ObjectKind, PIECE_BYTES, RecordingObjects};
 use crate::api::BackupAccess;
 use crate::runtime::TokioRuntime;
 
+/// The number of days of which a pass reads back one part.
+const SAMPLED_DAYS: usize = 8;
+
 /// When the destination's backups were taken.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) struct BackupTimes {
@@ -36,14 +39,16 @@ impl BackupTimes {
     }
 }
 
-/// The numbers of parts that a pass has changed.
-#[derive(Debug, Default, PartialEq, Eq)]
+/// The numbers of parts that a pass has found or changed.
+#[derive(Debug, Default)]
 pub(super) struct PassOutcome {
+    /// The complete parts that are neither expired nor erased.
+    pub kept: u64,
     uploaded: u64,
     restored: u64,
     retired: u64,
     deleted: u64,
-    /// The parts that are lost, because no holder has them and their objects are damaged.
+    /// The parts whose objects are damaged, and cannot be replaced.
     pub damaged: u64,
 }
 
@@ -58,6 +63,8 @@ pub(super) struct Pass<'a> {
     uploads: bool,
     /// The same for a restore, because the holder may be full.
     restore_failure: Option<Status>,
+    /// The first failure to read a sample.
+    sample_failure: Option<JobFailure>,
     outcome: PassOutcome,
 }
 
@@ -69,8 +76,18 @@ impl<'a> Pass<'a> {
         times: BackupTimes,
         uploads: bool,
     ) -> Self {
-        let (upload_failure, restore_failure, outcome) = Default::default();
-        Self { objects, access, worker, times, upload_failure, uploads, restore_failure, outcome }
+        let (upload_failure, restore_failure, sample_failure, outcome) = Default::default();
+        Self {
+            objects,
+            access,
+            worker,
+            times,
+            upload_failure,
+            uploads,
+            restore_failure,
+            sample_failure,
+            outcome,
+        }
     }
 
     /// Compares the holder's days and the `archived` ones. Blocks.
@@ -79,17 +96,25 @@ impl<'a> Pass<'a> {
         if self.uploads {
             days.extend(self.worker.call(self.access.clone().days())??);
         }
+        let mut sampled = Vec::from_iter(archived.iter().copied());
+        sampled.sort_by_key(|day| self.draw(u128::from(*day)));
+        sampled.truncate(SAMPLED_DAYS);
         for day in days.into_iter().rev() {
             if !archived.contains(&day) {
                 self.objects.add_day(day, &mut self.worker)?;
             }
-            self.compare_day(day)?;
+            self.compare_day(day, sampled.contains(&day))?;
         }
         let failure = self.upload_failure.or(self.restore_failure.map(JobFailure::from));
-        failure.map_or(Ok(self.outcome), Err)
+        failure.or(self.sample_failure).map_or(Ok(self.outcome), Err)
     }
 
-    fn compare_day(&mut self, day: u64) -> Result<(), JobFailure> {
+    /// Returns a pseudo-random number for `value`, which differs from pass to pass.
+    fn draw(&self, value: u128) -> u128 {
+        proto::keyed_hash(self.times.newest_ms.into(), &value.to_be_bytes())
+    }
+
+    fn compare_day(&mut self, day: u64, is_sampled: bool) -> Result<(), JobFailure> {
         // The objects are listed first, so that the holder lists whatever an earlier uploader is
         // still writing.
         let mut archived = self.objects.parts(day)?;
@@ -97,15 +122,38 @@ impl<'a> Pass<'a> {
         if archived.is_empty() && held.is_empty() {
             return Ok(self.objects.remove_day(day)?);
         }
+        let names = held.iter().map(|(key, _)| self.objects.name_of(key));
+        let names = names.filter(|name| is_sampled && archived.contains_key(name));
+        let sample = names.min_by_key(|name| self.draw(*name));
         for (key, has_transcript) in held.into_iter().rev() {
             let name = self.objects.name_of(&key);
-            let part = archived.remove(&name).unwrap_or_else(|| ArchivedPart::new(day, name));
+            let mut part = archived.remove(&name).unwrap_or_else(|| ArchivedPart::new(day, name));
             self.objects.delete(&part, ObjectKind::Retirement)?;
-            if self.uploads && self.upload_failure.is_none() && !part.is_complete(has_transcript) {
+            if sample == Some(name) && part.is_complete(has_transcript) {
+                match self.delete_if_damaged(&part) {
+                    Ok(true) => part = ArchivedPart::new(day, name),
+                    Ok(false) => {}
+                    Err(failure) => _ = self.sample_failure.get_or_insert(failure),
+                }
+            }
+            if part.is_complete(has_transcript) {
+                self.outcome.kept += 1;
+            } else if self.uploads && self.upload_failure.is_none() {
                 self.upload_failure = self.upload(key, &part).err();
             }
         }
         archived.values().try_for_each(|part| self.settle(part))
+    }
+
+    /// Reads back a part that the holder has. Returns whether it was damaged, and is now deleted.
+    fn delete_if_damaged(&mut self, part: &ArchivedPart) -> Result<bool, JobFailure> {
+        if self.objects.read_metadata(part)?.is_some() && self.objects.read_audio(part)?.is_some() {
+            return Ok(false);
+        }
+        tracing::warn!(?part, "the off-site copy of a recording is damaged");
+        let is_deleted = self.objects.delete(part, ObjectKind::Transcribed)?;
+        self.outcome.damaged += u64::from(!is_deleted);
+        Ok(is_deleted)
     }
 
     /// Uploads the missing objects of a part, unless the holder has just deleted or quarantined it.
@@ -129,6 +177,7 @@ impl<'a> Pass<'a> {
             self.objects.put(part, (kind, pieces), metadata.encode_to_vec(), &mut self.worker)?;
         }
         self.outcome.uploaded += 1;
+        self.outcome.kept += 1;
         Ok(())
     }
 
@@ -138,6 +187,7 @@ impl<'a> Pass<'a> {
         let (retired_ms, is_unfinished) = (part.retired_ms(), part.metadata().is_none());
         if !is_unfinished && retired_ms.is_none_or(|at| self.times.is_undone(at)) {
             if self.restore(part)? {
+                self.outcome.kept += 1;
                 return Ok(());
             }
             if retired_ms.is_none() {

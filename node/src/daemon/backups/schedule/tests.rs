@@ -213,14 +213,15 @@ fn unrestorable_backup_is_replaced_once_and_checked_again() {
 }
 
 #[test]
-fn check_without_scratch_space_is_neither_a_success_nor_a_failure() {
+fn check_without_scratch_space_is_reported_as_skipped() {
     let mut node = Timeline::new(true);
     node.check_failure = Some(FailureKind::NoSpace);
     node.run(HOUR_S);
-    assert_eq!(node.report.check, None);
+    assert!(node.report.check.is_none() && node.report.check_skipped.is_some());
     node.check_failure = None;
     node.run(HOUR_S);
     assert!(node.report.check.is_some() && !node.is_unrestorable());
+    assert_eq!(node.report.check_skipped, None);
 }
 
 #[test]

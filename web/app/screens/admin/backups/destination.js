@@ -147,3 +147,16 @@ export const removeDestination = (saved, signal) =>
     apply: ({reason}) => applyEntry(null, saved, reason),
     signal,
   })
+
+/** @param {import('./model.js').Former} former @param {AbortSignal} signal */
+export const abandonDestination = ({destination, endpoint}, signal) =>
+  confirmPlan({
+    title: t('backups-abandon'),
+    subtitle: destination,
+    submitLabel: t('backups-abandon'),
+    danger: true,
+    reasonRequired: true,
+    plan: () => t('backups-abandon-effect'),
+    apply: ({reason}) => change('POST', '/v1/admin/backups/abandon', {destination, endpoint, reason}),
+    signal,
+  })

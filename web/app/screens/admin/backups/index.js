@@ -8,8 +8,8 @@ import {formatDateTime, joinParts} from '../../../core/format.js'
 import {t} from '../../../core/i18n.js'
 import {poll} from '../../../core/live.js'
 import {callout} from '../section.js'
-import {editDestination, removeDestination, testDestination} from './destination.js'
-import {nodeRows, offSiteRow} from './locations.js'
+import {abandonDestination, editDestination, removeDestination, testDestination} from './destination.js'
+import {formerRow, nodeRows, offSiteRow} from './locations.js'
 import {describeRemedy, loadBackups, toSentence} from './model.js'
 import {showRecoveryKey} from './recovery-key.js'
 
@@ -112,6 +112,14 @@ export async function mount({page, signal}) {
     )
   }
 
+  function formerCard() {
+    const rows = backups.former.map(former =>
+      formerRow(former, button(t('backups-abandon'), {onclick: handler(() => abandonDestination(former, signal))})),
+    )
+    const options = {key: 'former', title: t('backups-former'), subtitle: t('backups-former-about'), class: CARD}
+    return rows.length > 0 && card(options, h('ul', {class: 'setup-list'}, rows))
+  }
+
   function render() {
     const actions = button(t('backups-start'), {onclick: handler(start)})
     patch(
@@ -119,6 +127,7 @@ export async function mount({page, signal}) {
       h('div', {key: 'verdicts', class: 'stack admin-history'}, verdicts(backups)),
       keyCard(),
       offSiteCard(),
+      formerCard(),
       card(
         {key: 'sites', title: t('backups-local'), subtitle: t('backups-local-about'), actions, class: CARD},
         h('ul', {class: 'setup-list'}, nodeRows(backups)),

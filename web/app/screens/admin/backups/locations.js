@@ -36,10 +36,14 @@ const locationFacts = location => [
  * @param {string} row.detail
  * @param {Location} row.location
  * @param {boolean} [row.isInactive]
+ * @param {import('./model.js').OffSite['recording_copies']} [row.copies]
  */
-function locationRow({problems}, {subject, glyph, title, detail, location, isInactive}) {
+function locationRow({problems}, {subject, glyph, title, detail, location, isInactive, copies}) {
   const state = shownState(location, {isInactive, hasAlarm: problems.some(it => it.subject === subject && it.is_alarm)})
-  const errors = new Set([location.error, location.list_error, location.check_error])
+  const {error, list_error: listError, check_error: checkError, check_skipped: checkSkipped} = location
+  const errors = new Set([error, listError, checkError, checkSkipped, copies?.error])
+  const shown = locationFacts(location)
+  if (copies) shown.push([t('backups-recording-parts'), formatNumber(copies.parts)])
   return h(
     'li',
     {key: subject, class: 'setup-row backup-row', 'data-location': subject, 'data-state': state},
@@ -49,7 +53,7 @@ function locationRow({problems}, {subject, glyph, title, detail, location, isIna
     h(
       'div',
       {class: 'setup-row__notes'},
-      facts(locationFacts(location)),
+      facts(shown),
       [...errors].map(it => it && callout(it, 'bad')),
       location.is_incomplete && callout(t('backups-incomplete'), 'warn'),
     ),
@@ -70,7 +74,8 @@ export const nodeRows = backups =>
   )
 
 /** @param {Backups} backups @param {import('./model.js').OffSite} offSite */
-export function offSiteRow(backups, {destination, endpoint, keep_ms: keepMs, recordings, uploader, backups: location}) {
+export function offSiteRow(backups, offSite) {
+  const {destination, endpoint, keep_ms: keepMs, recordings, uploader, backups: location} = offSite
   const site = backups.nodes.find(({node}) => node === uploader)?.site
   const detail = joinParts([
     endpoint,
@@ -78,5 +83,25 @@ export function offSiteRow(backups, {destination, endpoint, keep_ms: keepMs, rec
     recordings && t('backups-with-recordings'),
     site && t('backups-uploader', {site}),
   ])
-  return locationRow(backups, {subject: OFF_SITE, glyph: 'globe', title: destination, detail, location})
+  const copies = offSite.recording_copies
+  return locationRow(backups, {subject: OFF_SITE, glyph: 'globe', title: destination, detail, location, copies})
+}
+
+/** @param {import('./model.js').Former} former @param {ReturnType<typeof h>} action */
+export function formerRow({destination, endpoint, expire_by_ms: expireByMs, backups: location}, action) {
+  const detail = joinParts([endpoint, t('backups-former-expiry', {time: formatDateTime(expireByMs)})])
+  const errors = [...new Set([location.error, location.list_error])].filter(it => it != null)
+  return h(
+    'li',
+    {key: `${destination} ${endpoint}`, class: 'setup-row backup-row'},
+    h('span', {class: 'glyph is-neutral'}, icon('globe')),
+    h('div', {class: 'lines'}, h('b', null, h('bdi', null, destination)), h('small', null, detail)),
+    action,
+    errors.length > 0 &&
+      h(
+        'div',
+        {class: 'setup-row__notes'},
+        errors.map(it => callout(it, 'bad')),
+      ),
+  )
 }

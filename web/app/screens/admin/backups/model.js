@@ -6,6 +6,7 @@ import {t} from '../../../core/i18n.js'
 /** @typedef {import('../../../api-types.js').BackupReport} Backups */
 /** @typedef {NonNullable<Backups['off_site']>} OffSite */
 /** @typedef {OffSite['backups']} Location */
+/** @typedef {Backups['former'][number]} Former */
 
 /**
  * The `[backup]` table of `centre.toml`.

@@ -33,9 +33,9 @@ pub(super) struct VerifiedBackup {
 
 impl VerifiedBackup {
     fn automatic(backup: stored::SavedBackup, verified_ms: u64) -> Self {
-        let stored::SavedBackup { taken_ms, index, node, .. } = backup;
+        let stored::SavedBackup { taken_ms, index, node, lacks_ca_key, .. } = backup;
         let by = format!("node-{node}");
-        Self { taken_ms, verified_ms, by, index, read_back: true, has_ca_key: true }
+        Self { taken_ms, verified_ms, by, index, read_back: true, has_ca_key: !lacks_ca_key }
     }
 }
 

@@ -1,8 +1,9 @@
-//! `quorumcall snapshot test`, `secret` and `remove-destination`.
+//! `quorumcall snapshot test`, `secret`, `remove-destination` and `abandon`.
 
 use acd::features::backups::BackupCommand;
 use acd::ids::Revision;
 use acd::text::Label;
+use clap::Args;
 use client::ClientError;
 use i18n::{localise_received, tr};
 use proto::api::v1 as api;
@@ -10,7 +11,8 @@ use serde::Serialize;
 use tonic::Code;
 
 use super::read_status;
-use crate::change::consent::Confirmation;
+use super::status::describe_location;
+use crate::change::consent::{Confirmation, Consent};
 use crate::change::flow::{ChangeFlow, PlannedCommand, Proposal, SentCommand};
 use crate::change::plan::{Plan, PlanReport, format_outline};
 use crate::connection::ClusterConnection;
@@ -18,6 +20,16 @@ use crate::failure::{CommandOutput, ErrorCode, Failure};
 use crate::options::Options;
 use crate::output::{Printable, print};
 use crate::text::sanitise;
+
+/// Arguments of `quorumcall snapshot abandon`.
+#[derive(Debug, Args)]
+pub struct AbandonArgs {
+    /// Former destination, as `snapshot status` shows it.
+    #[arg(value_name = "DESTINATION")]
+    pub(super) destination: String,
+    #[command(flatten)]
+    pub(super) consent: Consent,
+}
 
 #[derive(Serialize)]
 struct PassedTest {
@@ -44,7 +56,7 @@ pub(super) fn test(
         error => error.into(),
     };
     let api::TestBackupDestinationResponse { node } = connection.request(|client| async move {
-        client.ask(api::TestBackupDestinationRequest {}).await.map_err(explain)
+        client.ask(api::TestBackupDestinationRequest::default()).await.map_err(explain)
     })?;
     print(&PassedTest { node }, options.output).map(CommandOutput::from)
 }
@@ -121,6 +133,34 @@ pub(super) fn set_secret(
         report.outcome = sent.outcome();
         Ok(sent.failure(&report.plan))
     })
+}
+
+pub(super) fn abandon(
+    connection: &ClusterConnection,
+    destination: &str,
+    flow: ChangeFlow<'_>,
+) -> Result<CommandOutput, Failure> {
+    let former = read_status(connection, true)?.former.into_iter();
+    let mut former = former.filter_map(|it| Some((it.settings?, it.revision)));
+    let (settings, revision) =
+        former.find(|(settings, _)| settings.destination == destination).ok_or_else(|| {
+            let why = tr!("backup-former-unknown", destination = sanitise(destination));
+            let remedy = tr!("remedy-check-current-state", command = "quorumcall snapshot status");
+            Failure::not_found(tr!("error-nothing-changed"), why, remedy)
+        })?;
+    let plan = DestinationPlan {
+        destination: describe_location(destination, settings.endpoint.as_deref()),
+        revision,
+        action: tr!("backup-abandon-plan"),
+        consequence: tr!("backup-abandon-effect"),
+    };
+    let change = PlannedCommand {
+        failed_precondition: None,
+        confirmation: Confirmation::YesOrNo(tr!("backup-abandon-confirm").into()),
+        needs_reason: false,
+        command: BackupCommand::AbandonDestination { settings: Box::new(settings) }.into(),
+    };
+    flow.send(connection, plan, change)
 }
 
 pub(super) fn remove(

@@ -13,6 +13,7 @@ use acd::level::AUTOMATIC_BACKUPS;
 use clap::Subcommand;
 use proto::api::v1 as api;
 
+use self::destination::AbandonArgs;
 use self::key::KeyArgs;
 use self::now::NowArgs;
 use crate::change::consent::Consent;
@@ -37,8 +38,10 @@ pub enum AutomaticVerb {
     Test,
     /// Store the secret access key of the off-site destination, from a prompt or standard input.
     Secret(Consent),
-    /// Stop off-site backups. The destination keeps those that it has.
+    /// Stop off-site backups. Those at the destination expire with its retention.
     RemoveDestination(Consent),
+    /// Stop updating and expiring the backups at a former off-site destination.
+    Abandon(AbandonArgs),
 }
 
 impl AutomaticVerb {
@@ -51,11 +54,11 @@ impl AutomaticVerb {
 impl Noun for AutomaticVerb {
     fn effect(&self) -> Effect {
         match self {
-            Self::Status(_) | Self::Test => Effect::Read,
-            Self::Key(_) | Self::Now(_) => Effect::Change,
-            Self::Secret(consent) | Self::RemoveDestination(consent) => {
-                Effect::for_dry_run(consent.dry_run)
-            }
+            Self::Status(_) => Effect::Read,
+            Self::Key(_) | Self::Now(_) | Self::Test => Effect::Change,
+            Self::Secret(consent)
+            | Self::RemoveDestination(consent)
+            | Self::Abandon(AbandonArgs { consent, .. }) => Effect::for_dry_run(consent.dry_run),
         }
     }
 
@@ -76,6 +79,10 @@ impl Noun for AutomaticVerb {
             Self::Test => destination::test(connection, options),
             Self::Secret(consent) => {
                 destination::set_secret(connection, ChangeFlow { options, consent, terminal, out })
+            }
+            Self::Abandon(AbandonArgs { destination, consent }) => {
+                let flow = ChangeFlow { options, consent, terminal, out };
+                destination::abandon(connection, destination, flow)
             }
             Self::RemoveDestination(consent) => {
                 destination::remove(connection, ChangeFlow { options, consent, terminal, out })

@@ -1,6 +1,8 @@
 //! `quorumcall snapshot status`.
 
-use client::backups::{BackupLocation, BackupOverview, OffSiteBackups, RecoveryKeyStatus};
+use client::backups::{
+    BackupLocation, BackupOverview, OffSiteBackups, RecordingCopies, RecoveryKeyStatus,
+};
 use i18n::backups::{describe_problem, describe_remedy};
 use i18n::{localise_received, tr};
 use proto::api::v1 as api;
@@ -30,6 +32,26 @@ pub(super) fn format(status: api::BackupStatus, options: &Options) -> Result<Str
 /// Names a node's directory, as in `node 1 at kyiv`.
 pub(super) fn node_location(node: u64, site: &str) -> String {
     tr!("backup-location-node", node, site = sanitise(site))
+}
+
+/// Names a destination, with its endpoint if it has one.
+pub(super) fn describe_location(destination: &str, endpoint: Option<&str>) -> String {
+    let endpoint = endpoint.map(|url| format!(" ({})", sanitise(url))).unwrap_or_default();
+    format!("{}{endpoint}", sanitise(destination))
+}
+
+fn describe_errors<'a>(name: &'a str, backups: &'a BackupLocation) -> impl Iterator<Item = String> {
+    let errors =
+        [&backups.error, &backups.list_error, &backups.check_error, &backups.check_skipped];
+    errors.into_iter().flatten().map(move |error| location_error(name, error))
+}
+
+fn describe_recordings(copies: &RecordingCopies) -> impl Iterator<Item = String> {
+    let compared = copies.parts.zip(copies.compared_ms);
+    let compared =
+        compared.map(|(count, at_ms)| tr!("backup-status-recordings", count, time = time(at_ms)));
+    let name = tr!("backup-location-recordings");
+    compared.into_iter().chain(copies.error.as_ref().map(|error| location_error(name, error)))
 }
 
 /// Describes an error of a location.
@@ -95,10 +117,17 @@ impl Printable for StatusReport {
             right("CHECKED"),
         ]);
         let mut lines = vec![describe_destination(self.overview.off_site.as_ref())];
+        let copies = self.overview.off_site.iter().flat_map(|it| &it.recording_copies);
+        lines.extend(copies.flat_map(describe_recordings));
+        for former in &self.overview.former {
+            let name = describe_location(&former.destination, former.endpoint.as_deref());
+            let expiry = time(former.expire_by_ms);
+            lines.push(tr!("backup-status-former", destination = name.as_str(), time = expiry));
+            lines.extend(describe_errors(&name, &former.backups));
+        }
         lines.extend(self.overview.key.as_ref().map(describe_key));
         for (name, is_inactive, backups) in self.locations() {
-            let errors = [&backups.error, &backups.list_error, &backups.check_error];
-            lines.extend(errors.into_iter().flatten().map(|error| location_error(&name, error)));
+            lines.extend(describe_errors(&name, backups));
             table.row([
                 name,
                 describe_state(backups, is_inactive).to_owned(),

@@ -1,6 +1,8 @@
 //! Tests of the commands about automatic backups.
 
-use acd::features::backups::{BackupFailure, BackupReport, NodeBackups, SavedBackup};
+use acd::features::backups::{
+    BackupFailure, BackupReport, BackupSettings, NodeBackups, OffSiteBackups, SavedBackup,
+};
 use proto::api::v1 as api;
 use test_node::TestNode;
 
@@ -61,6 +63,40 @@ fn requested_backup_succeeds_only_if_every_location_does() {
         assert_eq!(output.error(), "E-PRECONDITION");
         assert!(output.err.contains(cause), "{}", output.err);
     }
+}
+
+#[test]
+fn requested_backup_does_not_wait_for_an_inactive_node() {
+    let node = with_reports([answered(None), Some(BackupReport::default())]);
+    node.state().canned.backups.nodes[1].is_inactive = true;
+    assert!(node.run(&["snapshot", "now", "--wait", "1s"]).assert_ok().out.contains("inactive"));
+}
+
+#[test]
+fn former_destination_is_shown_with_its_error() {
+    let node = with_reports([answered(None)]);
+    let (destination, keep_ms) = ("/mnt/old".to_owned(), acd::time::Millis::days(1).0);
+    let settings = Some(BackupSettings { destination, keep_ms, ..Default::default() });
+    let former =
+        OffSiteBackups { settings, report: answered(Some("denied")), ..Default::default() };
+    node.state().canned.backups.former = vec![former];
+    let text = node.run(&["snapshot", "status"]).assert_ok().out;
+    assert!(text.contains("Former destination: /mnt/old") && text.contains("/mnt/old: denied"));
+    assert_documented(&node.run(&["snapshot", "status", "-o", "json"]).assert_ok().json());
+    assert_eq!(node.run(&["snapshot", "abandon", "/mnt/other", "--yes"]).error(), "E-NOT-FOUND");
+    let plan = node.run(&["snapshot", "abandon", "/mnt/old", "--dry-run"]).assert_ok().out;
+    assert!(plan.contains("delete them yourself"), "{plan}");
+}
+
+#[test]
+fn sites_directory_is_listed() {
+    let (node, site) = (TestNode::start(), tempfile::tempdir().expect("a directory"));
+    let backups = site.path().join("node/backups");
+    std::fs::create_dir_all(&backups).expect("writable");
+    std::fs::write(backups.join("20270104T010000.120Z-0f.qc"), "").expect("writable");
+    let site = site.path().to_str().expect("UTF-8");
+    assert!(node.run(&["snapshot", "list", site]).assert_ok().out.contains("-0f.qc"));
+    assert_eq!(node.run(&["snapshot", "inspect", site]).error(), "E-BACKUP-DAMAGED");
 }
 
 #[test]
