@@ -158,7 +158,7 @@ impl Centre {
     /// Handles the expiry of the timeout for a contact's current stage, such as its maximum wait or
     /// its offer, connect or wrap-up timeout.
     fn on_contact_deadline(&mut self, slot: Slot<Contact>) {
-        if self.postpone_call_deadline(slot) {
+        if self.postpone_connect_timeout(slot) || self.postpone_call_deadline(slot) {
             return;
         }
         match self.contacts.get(slot).stage {
@@ -180,7 +180,7 @@ impl Centre {
                 self.return_to_queue(slot);
             }
             Stage::Accepted { with, .. } if self.contacts.get(slot).is_outgoing() => {
-                self.close_failed_outbound(slot, with, None);
+                self.give_up_outbound(slot, with);
             }
             Stage::Accepted { with, .. }
                 if self.supports_level(level::INGRESS_FAILOVER)

@@ -132,15 +132,18 @@ fn check_offer(
             agent.presence, agent.break_pending
         ));
     }
-    if agent.session.as_ref().is_none_or(|session| session.site != *site) {
-        return refuse("the agent's session is not at that site");
+    let Some(host) = agent.session.as_ref().filter(|it| it.site == *site).map(|it| &it.host) else {
+        return refuse("the agent does not work at that site");
+    };
+    if ledger.off_duty.contains(site) {
+        return refuse("the site's agents are off duty");
     }
-    let takes_offer = match ledger.sites.get(site) {
-        Some(SiteState::Returning { .. } | SiteState::Lost) => contact.site == *site,
+    let takes_offer = match ledger.sites.get(host) {
+        Some(SiteState::Returning { .. } | SiteState::Lost) => contact.site == *host,
         state => state == Some(&SiteState::Active),
     };
     if !takes_offer {
-        return refuse(&format!("site {site} is {:?}", ledger.sites.get(site)));
+        return refuse(&format!("site {host} is {:?}", ledger.sites.get(host)));
     }
     if agent.closed_media.contains(contact.channel.medium()) {
         return refuse("the agent does not take that medium");
@@ -218,6 +221,15 @@ fn check_timeout(
         }
         ContactEvent::Closed(record) => match record.outcome {
             Outcome::Orphaned if is_claimed_connected(contact, entry, id) => return Ok(()),
+            // A rescue callback has one attempt, which an operator may end early.
+            Outcome::LostIngress
+                if contact.channel == Channel::Callback
+                    && ledger::has_event(entry, id, |it| {
+                        matches!(it, ContactEvent::OfferEnded { .. })
+                    }) =>
+            {
+                return Ok(());
+            }
             Outcome::LostIngress | Outcome::Orphaned => contact.due,
             Outcome::WaitedTooLong => contact.wait_due,
             _ => return Ok(()),

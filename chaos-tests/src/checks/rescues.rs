@@ -130,11 +130,12 @@ impl Rescues {
     /// Evaluates J8 for a finished run.
     pub fn verdict(&self) -> Verdict {
         let mut findings = Findings::default();
-        let lost = |outcome: &Outcome| *outcome == Outcome::LostIngress;
         for id in self.dropped.iter().chain(self.attempts.keys()) {
             let outcomes = self.outcomes.get(id).map_or(&[][..], Vec::as_slice);
             let attempts = self.attempts.get(id).copied().unwrap_or(0);
             let is_recovered = attempts > 0 || outcomes == [Outcome::Redialled];
+            // The result of a callback is unknown if its own connector is lost too.
+            let lost = |outcome: &Outcome| *outcome == Outcome::LostIngress && attempts == 0;
             let why = match outcomes {
                 _ if attempts > 1 => format!("was called back {attempts} times"),
                 [outcome] if lost(outcome) || self.dropped.contains(id) && !is_recovered => {

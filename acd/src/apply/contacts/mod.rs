@@ -24,5 +24,6 @@ mod rescue_screening;
 mod ring_all;
 pub(crate) mod scheduled_callbacks;
 mod streams;
+mod unreported_calls;
 mod updates;
 pub(crate) mod waiting;

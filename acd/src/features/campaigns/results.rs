@@ -133,6 +133,9 @@ impl Centre {
         let Some(call) = call.filter(|_| contact.answered.is_none()) else { return outcome };
         match call.fallback {
             _ if call.ringing && outcome == Outcome::Withdrawn => outcome,
+            _ if outcome == Outcome::Orphaned && self.supports_level(level::LATE_CALL_RESULTS) => {
+                outcome
+            }
             RowResult::Abandoned => Outcome::Abandoned,
             RowResult::Deferred | RowResult::Skipped => Outcome::Withdrawn,
             _ => outcome,
@@ -146,6 +149,7 @@ impl Centre {
         contact: &ContactId,
         record: Option<&ContactRecord>,
     ) {
+        let has_late_results = self.supports_level(level::LATE_CALL_RESULTS);
         let (state, now) = (&mut self.features.campaigns, self.clocks.now);
         let Some(call) = state.calls.get_mut(contact).filter(|it| it.closed.is_none()) else {
             return;
@@ -156,6 +160,8 @@ impl Centre {
             (Some(record), _) => {
                 conversation_result(&campaign.settings, record.disposition.as_ref())
             }
+            // The connector reported the conversation after its offer had ended.
+            (_, Some(Outcome::Orphaned)) if has_late_results => RowResult::Reached,
             (_, Some(Outcome::NoAnswer)) => RowResult::NoAnswer,
             (_, Some(Outcome::Busy)) => RowResult::Busy,
             (_, Some(Outcome::WrongNumber)) => RowResult::InvalidNumber,

@@ -209,11 +209,11 @@ fn failed_outbound_call_closes_with_its_reason() {
 }
 
 #[test]
-fn outbound_call_ends_on_cancel_agent_loss_or_timeout() {
+fn outbound_call_ends_on_cancel_logout_or_timeout() {
     let ends: [fn(&mut Scene); 4] = [
         |s| s.end("out"),
         |s| s.hang_up("out", "kyiv"),
-        |s| s.lose_session("anna"),
+        |s| s.log_out("anna"),
         |s| s.advance(Millis::minutes(2)),
     ];
     for end in ends {

@@ -515,7 +515,7 @@ impl Model {
             return Err(Rejection::ChannelNotTaken { queue: to.as_str().into() });
         }
         self.check_waiting(id)?;
-        if self.is_calling(id) {
+        if self.c(id).is_outbound() {
             return Err(self.wrong_state(id));
         }
         if contact.queue == *to {

@@ -71,7 +71,7 @@ impl Model {
                 self.request_dtmf(id, digits, request)
             }
             WorkCommand::End { .. } if self.is_calling(id) => {
-                self.end_call(id, None);
+                self.give_up_call(id);
                 Ok(Reply::Done)
             }
             WorkCommand::End { .. } => {
@@ -290,6 +290,7 @@ impl Model {
             let repeats = match command {
                 WorkCommand::Decline { .. } => past.end == OfferEnd::Declined,
                 WorkCommand::Transfer { .. } => past.end == OfferEnd::Transferred,
+                WorkCommand::End { .. } if self.c(id).is_outbound() => true,
                 WorkCommand::End { .. } | WorkCommand::Complete { .. } => {
                     self.feature_level >= 3 && past.end == OfferEnd::Transferred
                 }

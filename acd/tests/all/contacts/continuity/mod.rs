@@ -2,6 +2,7 @@
 
 pub mod callers;
 mod early_redial;
+pub mod late_results;
 mod redial;
 mod rescue;
 mod rescue_defaults;

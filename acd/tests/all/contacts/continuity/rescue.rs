@@ -330,7 +330,9 @@ fn customer_is_dialled_at_most_once() {
         s.add_ready_agent("petro", "dnipro", &[("billing", 1)]);
         end(&mut s);
         s.advance(Millis::hours(2));
-        assert_eq!(s.record("cut").outcome, Outcome::Unreached, "ending {n}");
+        // A lost connector may have reached the customer.
+        let outcome = if n == 3 { Outcome::LostIngress } else { Outcome::Unreached };
+        assert_eq!(s.record("cut").outcome, outcome, "ending {n}");
         assert_eq!(s.offered_to("cut"), ["lesia"], "ending {n}");
     }
 }

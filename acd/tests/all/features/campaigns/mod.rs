@@ -6,6 +6,7 @@ mod dial_results;
 mod do_not_call;
 mod gate;
 mod guard;
+mod late_results;
 mod limits;
 mod safeguards;
 

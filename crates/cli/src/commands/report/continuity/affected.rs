@@ -197,7 +197,8 @@ impl CallVisits {
 
     /// Marks a dialled rescue callback whose call entered a queue again, and so had not been lost.
     fn mark_double_call(&self, contact: &mut AffectedContact) {
-        let was_dialled = contact.served_ms.is_some() || contact.ending == Some(Outcome::Unreached);
+        let was_dialled = contact.served_ms.is_some()
+            || matches!(contact.ending, Some(Outcome::Unreached | Outcome::LostIngress));
         let has_survived =
             self.0.get(Self::channel_of(&contact.contact)) > Some(&contact.arrived_ms);
         if contact.outcome == ContinuityOutcome::CalledBack && was_dialled && has_survived {
