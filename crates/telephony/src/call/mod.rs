@@ -191,8 +191,8 @@ pub struct Call {
     customer: Customer,
     contact_state: ContactState,
     pending_confirmation: PendingConfirmation,
-    /// The offer whose conversation ended while no connector ran, until the cluster has responded to
-    /// the report of its bridge.
+    /// The latest bridged offer, until the cluster has responded to the report of its bridge. The
+    /// conversation may end first.
     unreported_bridge: Option<u64>,
     kind: CallKind,
     campaign: CampaignState,

@@ -176,7 +176,9 @@ impl Call {
         if self.is_hang_up_due() {
             return self.report_hang_up();
         }
-        if self.reconcile_parallel_legs(token) {
+        // The conversation began and ended during an outage, and its reports are pending.
+        let is_over = self.unreported_bridge == Some(token) && self.customer == Customer::Absent;
+        if is_over || self.reconcile_parallel_legs(token) {
             return;
         }
         let is_another = self.leg.as_ref().is_none_or(|leg| leg.token != token);

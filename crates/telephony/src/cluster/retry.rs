@@ -24,6 +24,11 @@ impl<C> From<Option<(C, Instant)>> for Retry<C> {
 }
 
 impl<C: PartialEq> Retry<C> {
+    /// Ends the handling of the response, and returns its command.
+    pub fn take(&mut self) -> Option<C> {
+        self.0.take().map(|(command, _)| command)
+    }
+
     /// Returns the timestamp for the event that `command` reports, such as a hang-up. A retried
     /// command keeps its original timestamp. Any other command gets the current time.
     pub fn event_time(&self, command: &C) -> Instant {

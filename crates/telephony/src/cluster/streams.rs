@@ -1,9 +1,11 @@
 //! The connector's streams to the cluster, and the handover between successive sets of streams.
 
 use std::collections::BTreeMap;
+use std::collections::btree_map::Entry;
 
 use client::Ingress;
 use proto::stored::v1::contact_command::Command;
+use tokio::sync::watch;
 use tokio::time::Instant;
 
 use super::retry::Retry;
@@ -23,12 +25,26 @@ pub(crate) struct Streams {
     /// cluster rejects a hang-up that arrives before the caller's enqueue command. The hang-up is
     /// then resent with its original time.
     hang_ups: BTreeMap<String, Instant>,
+    /// The unanswered reports of bridges, by contact id.
+    bridges: BTreeMap<String, PendingBridge>,
+}
+
+/// An unanswered report of a bridge. Later events of its call wait for it: a retry changes the order
+/// of commands, and the cluster would record a call that ends before its bridge as unanswered.
+#[derive(Default)]
+struct PendingBridge {
+    /// The tag of the latest attempt.
+    tag: u64,
+    /// The withheld report of the customer's hang-up, with its time.
+    hang_up: Option<(Command, Instant)>,
+    /// Dropped when the cluster has responded.
+    answered: watch::Sender<()>,
 }
 
 impl Streams {
     pub fn new(current: Ingress) -> Self {
-        let (delivered, retry, hang_ups) = Default::default();
-        Self { current, successor: None, delivered, in_flight: BTreeMap::new(), retry, hang_ups }
+        let (delivered, in_flight, retry, hang_ups, bridges) = Default::default();
+        Self { current, successor: None, delivered, in_flight, retry, hang_ups, bridges }
     }
 
     /// Submits a command to the cluster.
@@ -36,6 +52,10 @@ impl Streams {
         let mut happened = self.retry.event_time(&command);
         if let Command::HangUp(hang_up) = &command {
             happened = *self.hang_ups.entry(hang_up.contact.clone()).or_insert(happened);
+            if let Some(bridge) = self.bridges.get_mut(&hang_up.contact) {
+                bridge.hang_up = Some((command, happened));
+                return;
+            }
         }
         self.submit_at(command, happened);
     }
@@ -43,11 +63,25 @@ impl Streams {
     fn submit_at(&mut self, command: Command, happened: Instant) {
         match self.current.report(command.clone(), happened) {
             Some(tag) => {
+                if let Command::Bridged(bridged) = &command {
+                    self.bridges.entry(bridged.contact.clone()).or_default().tag = tag;
+                }
                 self.in_flight.insert(tag, (command, happened));
             }
             None => tracing::error!(
                 "too many pending commands: the cluster is unreachable or overloaded"
             ),
+        }
+    }
+
+    /// Returns a future that completes once no report of a bridge of `contact` is unanswered.
+    pub fn bridge_reported(&self, contact: &str) -> impl Future<Output = ()> + Send + use<> {
+        let pending = self.bridges.get(contact).map(|bridge| bridge.answered.subscribe());
+        async move {
+            if let Some(mut pending) = pending {
+                // No value is ever sent, so this ends with the sender.
+                let _ = pending.changed().await;
+            }
         }
     }
 
@@ -61,7 +95,13 @@ impl Streams {
     /// Marks the cluster's latest response as handled. An identical command submitted afterwards
     /// gets a new timestamp, rather than being treated as a retry.
     pub fn end_retry(&mut self) {
-        self.retry = Retry::default();
+        if let Some(Command::Bridged(bridged)) = self.retry.take()
+            && let Entry::Occupied(bridge) = self.bridges.entry(bridged.contact)
+            && !self.in_flight.contains_key(&bridge.get().tag)
+            && let Some((hang_up, happened)) = bridge.remove().hang_up
+        {
+            self.submit_at(hang_up, happened);
+        }
     }
 
     /// Returns when the caller of `contact` hung up, if the cluster has not confirmed that yet.
@@ -134,7 +174,37 @@ impl DeliveredIndexes {
 
 #[cfg(test)]
 mod tests {
+    use std::time::Duration;
+
+    use futures::FutureExt;
+    use proto::stored::v1::contact_command::{Bridged, HangUp};
+
     use super::*;
+
+    #[test]
+    fn later_events_wait_for_the_report_of_the_bridge() {
+        let mut streams =
+            Streams::new(Ingress::new("edge", Vec::new(), 1, Duration::from_secs(10)));
+        let bridged = Command::Bridged(Bridged { contact: "c1".into(), token: 7 });
+        let hang_up = Command::HangUp(HangUp { contact: "c1".into() });
+        streams.submit(bridged.clone());
+        streams.submit(hang_up.clone());
+        let (bridged_at, hung_up_at) = (streams.in_flight[&1].1, streams.hang_ups["c1"]);
+        let mut reported = Box::pin(streams.bridge_reported("c1"));
+        assert!(streams.bridge_reported("c2").now_or_never().is_some());
+
+        // The first attempt times out.
+        streams.mark_answered(1);
+        streams.submit(bridged.clone());
+        streams.end_retry();
+        assert_eq!(Vec::from_iter(streams.in_flight.values()), [&(bridged, bridged_at)]);
+        assert!(reported.as_mut().now_or_never().is_none());
+
+        streams.mark_answered(2);
+        streams.end_retry();
+        assert_eq!(Vec::from_iter(streams.in_flight.values()), [&(hang_up, hung_up_at)]);
+        assert!(reported.now_or_never().is_some());
+    }
 
     #[test]
     fn indexes_reset_when_epoch_changes() {

@@ -340,9 +340,14 @@ impl Connector {
         let (client, contact) = (self.cluster.client.clone(), contact.to_owned());
         let mut side = self.sides.current.clone();
         let happened = self.background.retry.event_time(&command);
+        let bridge_reported = self.streams.bridge_reported(&contact);
         self.spawn_request(async move {
+            let send = async {
+                bridge_reported.await;
+                client.command(|channel| send_with_age(channel, command.clone(), happened)).await
+            };
             let result = tokio::select! {
-                result = client.command(|channel| send_with_age(channel, command.clone(), happened)) => result,
+                result = send => result,
                 // After a switch between cluster and island, the new side determines the outcome.
                 Ok(()) = side.changed() => {
                     Err(ClientError::Unknown { last: "the connector switched between the cluster and island mode".to_owned() })

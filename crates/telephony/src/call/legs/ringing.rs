@@ -237,6 +237,7 @@ impl Call {
         }
         self.submit(Command::Bridged(Bridged { contact, token }));
         if is_own {
+            self.unreported_bridge = Some(token);
             self.on_line_bridged();
             if self.kind.is_callback() {
                 self.kind = CallKind::CallbackServed;

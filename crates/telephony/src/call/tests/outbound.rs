@@ -33,6 +33,23 @@ fn outbound_call_rings_agent_then_customer() {
 }
 
 #[test]
+fn conversation_that_ends_during_an_outage_is_still_reported() {
+    let mut scenario = from_desktop();
+    scenario.call.on_callback_number(7, Some("118".into()));
+    scenario.call.on_channel_started("qc-7-customer");
+    scenario.call.on_channel_state("qc-7-customer", true);
+    scenario.take_actions();
+    scenario.call.on_response(RequestPurpose::Bridging(7), 204);
+    scenario.call.on_channel_gone("qc-7-customer", 16);
+    assert_eq!(scenario.take_actions().last().map(String::as_str), Some("tell hang-up"));
+    scenario.call.on_command_result(Command::Bridged(bridged_command()), Err(unavailable()));
+    assert_eq!(scenario.take_actions(), ["tell bridged"]);
+    // The offer has not failed, although it has no leg.
+    scenario.call.apply_verdict(Verdict::WithAgent(acd::ids::OfferToken(7)));
+    assert_eq!(scenario.take_actions(), [""; 0]);
+}
+
+#[test]
 fn unreached_customer_is_reported_with_reason() {
     for (cause, why) in [
         (17, "tell BRIDGE_FAILURE_CUSTOMER_BUSY"),
