@@ -41,6 +41,7 @@ mod tests;
 mod views;
 mod web_app;
 
+pub use api::{Backoff, deliver_webhooks};
 pub use browser::origin::{RawPagesConfig, WebAppConfig};
 pub use metrics::register_metrics;
 pub use routing::{HelpPageFn, Route};

@@ -35,6 +35,7 @@ use client::Sections;
 use serde_json::Value;
 
 pub(crate) use self::webhooks::run_webhooks;
+pub use self::webhooks::{Backoff, deliver_webhooks};
 use crate::routing::Route;
 
 /// Renders a feature's section of an agent's session as the name and value of a JSON field.

@@ -45,11 +45,12 @@ const OUTAGE_DELAY_MAX: Duration = Duration::from_secs(30);
 
 /// The exponential backoff between webhook delivery attempts.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Backoff {
+pub struct Backoff {
     /// The delay before the first retry of a webhook event; each further retry triples it. Also the
     /// interval between probes while the webhook receiver is down.
     pub initial: Duration,
-    /// The maximum delay between attempts to deliver a webhook event.
+    /// The maximum delay between attempts to deliver a webhook event. An event is skipped after
+    /// failing for six times as long.
     pub max: Duration,
 }
 

@@ -27,7 +27,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use acd::limits::WEBHOOK_RESERVED_FOR;
-use client::{ClientError, Committed};
+use client::islands::{Placement, Side};
+use client::{ClientError, Committed, Identity};
 use prost::Message;
 use proto::api::v1 as api;
 use proto::stored::v1 as stored;
@@ -40,7 +41,7 @@ use upstream::service_health::{FailureKind, ServiceKind, ServiceRegistry};
 
 use self::delivery::{Delivery, sanitise_label};
 use self::event_reader::Reader;
-use self::lanes::Backoff;
+pub use self::lanes::Backoff;
 use self::receiver::WebhookReceiver;
 pub(super) use self::registry::routes;
 use crate::cluster::nodes::Nodes;
@@ -68,6 +69,7 @@ struct WebhookSender {
     name: String,
     outbound: Arc<OutboundClient>,
     services: ServiceRegistry,
+    backoff: Backoff,
 }
 
 /// A webhook whose lease this gateway holds or is acquiring.
@@ -76,12 +78,29 @@ struct LeasedWebhook {
     task: AbortHandle,
 }
 
+/// Delivers webhooks as the gateway `identity`, without an HTTP server and with a chosen `backoff`.
+///
+/// # Errors
+///
+/// Returns only if the cluster's nodes cannot be discovered.
+pub async fn deliver_webhooks(
+    identity: Arc<Identity>,
+    site: &str,
+    backoff: Backoff,
+) -> Result<(), ClientError> {
+    let side = watch::Sender::new(Side::default());
+    let placement = watch::Sender::new(Placement::default());
+    let nodes = Nodes::discover(identity, site, side.subscribe(), placement.subscribe()).await?;
+    run_webhooks(Arc::new(nodes), ServiceRegistry::default(), backoff).await;
+    Ok(())
+}
+
 /// Runs webhook delivery on this gateway; never returns. A webhook is skipped while another gateway
 /// holds its lease.
-pub(crate) async fn run_webhooks(nodes: Arc<Nodes>, services: ServiceRegistry) {
+pub(crate) async fn run_webhooks(nodes: Arc<Nodes>, services: ServiceRegistry, backoff: Backoff) {
     let name = format!("{} {:08x}", nodes.principal(), rand::random::<u32>());
     let outbound = Arc::new(OutboundClient::new());
-    let sender = Arc::new(WebhookSender { nodes, name, outbound, services });
+    let sender = Arc::new(WebhookSender { nodes, name, outbound, services, backoff });
     let (mut held, mut epoch) = (HashMap::new(), 0);
     // Dropping the set aborts the tasks.
     let mut tasks = JoinSet::new();
@@ -201,7 +220,7 @@ impl WebhookSender {
             let source = WatchSource { nodes: nodes.clone(), owner: None, kinds: Vec::new() };
             Reader::new(source, &config).spawn(after)
         });
-        let (nodes, backoff) = (self.nodes.clone(), Backoff::default());
+        let (nodes, backoff) = (self.nodes.clone(), self.backoff);
         Delivery::new(nodes, receiver, &webhook, open_events, backoff, published).run().await;
     }
 
