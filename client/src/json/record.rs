@@ -254,6 +254,12 @@ impl Moment {
     }
 }
 
+/// Returns whether a `live` contact in a list of unserved customers has lost its connection. A node of
+/// release 0.1.6 also returns the other live contacts of a customer.
+pub fn is_stranded(live: &proto::api::v1::ContactStatus) -> bool {
+    live.orphaned || matches!(&*live.stage, "stranded" | "accepted")
+}
+
 /// Returns whether `contact` belongs to `campaign`. Search for the campaign's id as text, and narrow
 /// the results with this, because a node matches text as a substring of any attribute.
 pub fn is_in_campaign(contact: &proto::api::v1::RecordedContact, campaign: &str) -> bool {

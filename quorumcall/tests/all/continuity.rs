@@ -209,6 +209,9 @@ fn report_accounts_for_every_interrupted_caller() {
         alarms.any(|alarm| alarm["id"] == "callers-interrupted:dnipro")
     };
     operator.watch_until(&["alarm", "list"], is_alarming);
+    let to_call = parsed(&operator.run_ok(&["report", "contacts", "--call-back", "-o", "json"]));
+    let stranded = to_call["stranded"].as_array().into_iter().flatten();
+    assert_eq!(Vec::from_iter(stranded.map(|it| &it["id"])), ["talks", "waits"]);
     operator.run_ok(&["site", "failover", "dnipro", "--unplanned", "--reason", "fire", "--yes"]);
     operator.watch_until(&["alarm", "list"], |list| !is_alarming(list));
     let expected = json!([

@@ -19,7 +19,7 @@ contacts-dismiss-reason = Reason
 contacts-dismiss-hint = Recorded in the audit log. The customer leaves the list without a call or reply.
 contacts-dismissed = Entry dismissed
 contacts-interrupted = Callers who may have been disconnected at { $site }: { $count }
-contacts-stranded = Customers waiting without a connection at { $site }: { $count }
+contacts-stranded = Customers without a connection at { $site }: { $count }
 contacts-outcome-left-flow = Left the IVR
 
 contacts-record = Contact

@@ -19,7 +19,7 @@ contacts-dismiss-reason = Причина
 contacts-dismiss-hint = Записывается в журнал аудита. Клиент исчезнет из списка без звонка или ответа.
 contacts-dismissed = Запись убрана
 contacts-interrupted = Абоненты, которые могли быть отключены на площадке { $site }: { $count }
-contacts-stranded = Клиенты, ожидающие без связи на площадке { $site }: { $count }
+contacts-stranded = Клиенты без связи на площадке { $site }: { $count }
 contacts-outcome-left-flow = Выход из IVR
 
 contacts-record = Обращение

@@ -19,7 +19,7 @@ contacts-dismiss-reason = Причина
 contacts-dismiss-hint = Записується в журнал аудиту. Клієнт зникне зі списку без дзвінка чи відповіді.
 contacts-dismissed = Запис вилучено
 contacts-interrupted = Абоненти, яких могло бути роз’єднано на майданчику { $site }: { $count }
-contacts-stranded = Клієнти, які чекають без зв’язку на майданчику { $site }: { $count }
+contacts-stranded = Клієнти без зв’язку на майданчику { $site }: { $count }
 contacts-outcome-left-flow = Вихід з IVR
 
 contacts-record = Звернення

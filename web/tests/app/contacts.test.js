@@ -8,7 +8,7 @@ import {store} from '../../app/core/store.js'
 import {amend, describeOutcome} from '../../app/screens/contacts/contact.js'
 import {contactsCsv} from '../../app/screens/contacts/csv.js'
 import {Search} from '../../app/screens/contacts/search.js'
-import {dialUrl, readInterruptions, writeUrl} from '../../app/screens/contacts/unserved.js'
+import {dialUrl, readInterruptedSites, writeUrl} from '../../app/screens/contacts/unserved.js'
 import {Directory} from '../../app/screens/reports/directory.js'
 import {Refusal} from '../../link.js'
 
@@ -54,11 +54,10 @@ function servePages(count, contactsOf, {knowsExport = true} = {}) {
   return queries
 }
 
-test('the list to call back includes the talking callers of a lost site', async () => {
+test('the list to call back offers a rescue only for sites that await one', async () => {
   const alarms = [{id: 'site-lost:lviv'}, {id: 'callers-interrupted:lviv'}]
-  const contacts = ['stranded', 'connected', 'wrap-up'].map(state => ({contact: state, channel: 'voice', state}))
-  globalThis.fetch = async url => Response.json(new URL(url).pathname.endsWith('/sites') ? {alarms} : {contacts})
-  assert.deepEqual(await readInterruptions(), [{site: 'lviv', callers: ['stranded', 'connected']}])
+  globalThis.fetch = async () => Response.json({alarms})
+  assert.deepEqual(await readInterruptedSites(), ['lviv'])
 })
 
 test('an export has one field per column, whole notes and the time of the centre', () => {

@@ -19,15 +19,7 @@ import {contactsCsv} from './csv.js'
 import {openRecord} from './record.js'
 import {Search} from './search.js'
 import {contactTable} from './table.js'
-import {
-  dismiss,
-  interruptionBanner,
-  playButton,
-  reachButton,
-  readInterruptions,
-  reviewCallers,
-  strandedBanners,
-} from './unserved.js'
+import {dismiss, playButton, reachButton, readInterruptedSites, reviewCallers, strandedBanners} from './unserved.js'
 
 /** The API takes 200 bytes, and Cyrillic letters have two each. */
 const TEXT_LENGTH_MAX = 100
@@ -96,12 +88,8 @@ function filterBar({filters, team, period, directory}, signal) {
 const rangeOf = ({filters, period}) => !filters.call_back && formatRange(period)
 
 /** @param {Search} search @param {(site: string) => unknown} onReview */
-const notices = ({isIncomplete, deletedBefore, stranded, interruptions, directory}, onReview) => [
-  ...interruptions.map(interruption => interruptionBanner(interruption, directory, onReview)),
-  ...strandedBanners(
-    stranded.filter(({site}) => !interruptions.some(it => it.site === site)),
-    directory,
-  ),
+const notices = ({isIncomplete, deletedBefore, stranded, interruptedSites, directory}, onReview) => [
+  ...strandedBanners({stranded, interruptedSites, directory}, onReview),
   isIncomplete && banner({tone: 'warn', title: t('reports-incomplete'), detail: t('reports-incomplete-detail')}),
   deletedBefore && banner({title: t('contacts-deleted', {date: formatDate(deletedBefore)})}),
 ]
@@ -134,11 +122,15 @@ export async function mount({root, toolbar, signal, user, onLocation}) {
   }
   async function showInterruptions() {
     const own = search
-    own.interruptions = await readInterruptions()
+    own.interruptedSites = await readInterruptedSites()
     if (search === own && !signal.aborted) patch(banners, notices(own, review))
   }
+  function reload() {
+    search = new Search(query, directory, now())
+    return readMore()
+  }
   /** @param {string} site */
-  const review = site => reviewCallers({user, signal}, site).then(showInterruptions).catch(toastError)
+  const review = site => reviewCallers({user, signal}, site).then(reload).catch(toastError)
   const subbar = h('div', {class: 'subbar'})
   const filters = h('div', {class: 'filters contacts__filters'})
   const banners = h('div', {class: 'stack contacts__banners'})

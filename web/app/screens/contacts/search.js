@@ -34,10 +34,10 @@ export class Search {
   contacts = []
   /** The next page's cursor: undefined before the first page, and null after the last. @type {string | null | undefined} */
   next
-  /** Unserved customers who still wait at an unreachable site. @type {import('./unserved.js').StrandedContact[]} */
+  /** Customers who were waiting or talking at an unreachable site. @type {import('./unserved.js').StrandedContact[]} */
   stranded = []
-  /** @type {import('./unserved.js').Interruption[]} */
-  interruptions = []
+  /** The sites whose callers await an operator's rescue. @type {string[]} */
+  interruptedSites = []
   isIncomplete = false
   /** @type {string | null} */
   deletedBefore = null

@@ -6,15 +6,13 @@ import {banner, button} from '../../components/widgets.js'
 import {change, get} from '../../core/api.js'
 import {formatPhone, isolate, joinParts} from '../../core/format.js'
 import {t} from '../../core/i18n.js'
-import {customerLabel} from '../dashboard/actions/waiting-contact.js'
-import {interruptedSite, listCallers, openRescue} from '../dashboard/rescue.js'
+import {interruptedSite, openRescue} from '../dashboard/rescue.js'
 import {addressOf, customerName, isVoicemail} from './contact.js'
 
 /**
  * @typedef {import('./contact.js').ListedContact} ListedContact
  * @typedef {import('../reports/directory.js').Directory} Directory
  * @typedef {{contact: string, queue: string, site: string, customer: string | null}} StrandedContact
- * @typedef {{site: string, callers: string[]}} Interruption A lost site's waiting and talking callers.
  */
 
 /** Returns whether the contact is a messenger's thread, whose user id may look like a phone number. @param {ListedContact} contact */
@@ -75,19 +73,11 @@ export const dismiss = (contact, signal) =>
       }),
   })
 
-/** Returns the sites whose callers await an operator's rescue. @returns {Promise<Interruption[]>} */
-export async function readInterruptions() {
+/** Returns the sites whose callers await an operator's rescue. @returns {Promise<string[]>} */
+export async function readInterruptedSites() {
   /** @type {{alarms: {id: string}[]}} */
   const {alarms} = await get('/v1/sites')
-  const sites = alarms.flatMap(alarm => interruptedSite(alarm) ?? [])
-  return Promise.all(
-    sites.map(async site => ({
-      site,
-      callers: (await listCallers(site)).map(({contact, attributes}) =>
-        customerLabel({contact, attributes: attributes ?? {}}),
-      ),
-    })),
-  )
+  return alarms.flatMap(alarm => interruptedSite(alarm) ?? [])
 }
 
 /** Opens the dashboard's rescue dialog. @param {Omit<Parameters<typeof openRescue>[0], 'live'>} context @param {string} site */
@@ -96,23 +86,21 @@ export async function reviewCallers(context, site) {
   await openRescue({...context, live: {current: {queues, sites}}}, site)
 }
 
-/** @param {Interruption} interruption @param {Directory} directory @param {(site: string) => unknown} onReview */
-export const interruptionBanner = ({site, callers}, directory, onReview) =>
-  banner({
-    tone: 'bad',
-    title: t('contacts-interrupted', {site: isolate(directory.name('site', site)), count: callers.length}),
-    detail: joinParts(callers.map(caller => isolate(caller))),
-    actions: button(t('dashboard-rescue-review'), {onclick: () => onReview(site)}),
-  })
-
-/** @param {StrandedContact[]} stranded @param {Directory} directory */
-export function strandedBanners(stranded, directory) {
+/**
+ * Returns one banner for each site with stranded customers.
+ * @param {Pick<import('./search.js').Search, 'stranded' | 'interruptedSites' | 'directory'>} search
+ * @param {(site: string) => unknown} onReview
+ */
+export function strandedBanners({stranded, interruptedSites, directory}, onReview) {
   return [...new Set(stranded.map(contact => contact.site))].map(site => {
     const contacts = stranded.filter(contact => contact.site === site)
+    const awaitsRescue = interruptedSites.includes(site)
+    const values = {site: isolate(directory.name('site', site)), count: contacts.length}
     return banner({
-      tone: 'warn',
-      title: t('contacts-stranded', {site: isolate(directory.name('site', site)), count: contacts.length}),
+      tone: awaitsRescue ? 'bad' : 'warn',
+      title: t(awaitsRescue ? 'contacts-interrupted' : 'contacts-stranded', values),
       detail: joinParts(contacts.map(({customer}) => isolate(formatPhone(customer ?? '')))),
+      actions: awaitsRescue && button(t('dashboard-rescue-review'), {onclick: () => onReview(site)}),
     })
   })
 }

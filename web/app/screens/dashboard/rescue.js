@@ -24,7 +24,7 @@ const isCaller = ({channel, state, waits_as}) =>
   (waits_as ?? channel) !== 'callback'
 
 /** @param {string} site @returns {Promise<Contact[]>} */
-export async function listCallers(site) {
+async function listCallers(site) {
   const callers = []
   let cursor
   do {

@@ -8,7 +8,7 @@ use serde::Serialize;
 
 use crate::views::{Time, format_time};
 
-/// A waiting contact whose ingress or site is unreachable.
+/// A waiting or talking customer whose ingress or site is unreachable.
 #[derive(Serialize, JsonSchema)]
 #[schemars(inline)]
 pub(super) struct StrandedContact {
@@ -21,15 +21,16 @@ pub(super) struct StrandedContact {
 }
 
 impl StrandedContact {
-    /// Returns `None` for a contact at another stage, which a node of release 0.1.6 may send.
+    /// Returns `None` for a contact that has not lost its connection.
     pub fn of(live: &api::ContactStatus) -> Option<Self> {
         let items = stored::Attributes::decode(&live.attributes[..]).unwrap_or_default().items;
         let value = |name: &str| Some(items.iter().find(|it| it.name == name)?.value.clone());
-        (live.stage == "stranded").then(|| Self {
+        let number = if live.channel() == stored::Channel::Outgoing { "to" } else { "from" };
+        client::record::is_stranded(live).then(|| Self {
             contact: live.id.clone(),
             queue: live.queue.clone(),
             site: live.site.clone(),
-            customer: ["callback", "from", "customer"].into_iter().find_map(value),
+            customer: ["callback", number, "customer"].into_iter().find_map(value),
             arrived_at: format_time(live.arrived_ms),
         })
     }

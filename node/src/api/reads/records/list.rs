@@ -123,9 +123,11 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
                     true => (targets(centre), time.end),
                     false => (BTreeMap::new(), recorded_before(centre, time.end)),
                 };
-                Ok((ErasedCustomers::by(centre), targets, to, centre.now(), centre.retention()))
+                let lost: Vec<_> = centre.gone_connectors().map(|(id, _)| id.clone()).collect();
+                let (now, keep) = (centre.now(), centre.retention());
+                Ok((ErasedCustomers::by(centre), targets, to, now, keep, lost))
             },
-            move |board, scope, (forgotten, targets, to, now, keep)| {
+            move |board, scope, (forgotten, targets, to, now, keep, lost_connectors)| {
                 let visible_scope = VisibleScope::new(scope, &state);
                 let mut wanted = wanted;
                 if let Some(customer) = &request.customer {
@@ -286,7 +288,7 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
                     || request.unreached && request.to_ms.is_none_or(|end| end > now.0);
                 let is_wanted = |contact: &Contact| {
                     contact.arrived < filter.arrived_before
-                        && (!request.unreached || is_stranded_customer(contact))
+                        && (!request.unreached || is_stranded_customer(contact, &lost_connectors))
                         && filter
                             .customer
                             .as_ref()

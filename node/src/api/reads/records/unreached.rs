@@ -8,10 +8,11 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use acd::board::Board;
-use acd::channel::Channel;
+use acd::channel::{Channel, Medium};
 use acd::contact::{Contact, Stage};
 use acd::customer_id::{canonical, plain};
 use acd::features::conversations::CLAIMED_EMAIL_ATTRIBUTE;
+use acd::ids::PrincipalId;
 use acd::record::{self, ContactRecord, Record};
 use acd::text::Attributes;
 use acd::time::LogTime;
@@ -38,7 +39,10 @@ pub(crate) struct UnreachedFilter<'a> {
 impl<'a> UnreachedFilter<'a> {
     pub fn new(customers: CustomerLookup<'a>, board: &'a Board) -> Self {
         let mut live_customers: BTreeMap<String, Vec<CustomerIdentifiers>> = BTreeMap::new();
-        for contact in board.contacts().filter(|contact| contact.consult_of().is_none()) {
+        // An outbound call may await its lost connector's report for hours.
+        let is_present =
+            |it: &&Contact| it.consult_of().is_none() && !(it.is_outgoing() && it.is_kept());
+        for contact in board.contacts().filter(is_present) {
             let names = CustomerIdentifiers::new(
                 board,
                 contact.channel,
@@ -178,9 +182,19 @@ impl<'a> UnreachedFilter<'a> {
     }
 }
 
-/// Returns whether an identifiable customer waits at an unreachable ingress or site.
-pub(super) fn is_stranded_customer(contact: &Contact) -> bool {
-    matches!(contact.stage, Stage::Stranded { .. })
+/// Returns whether an identifiable customer waits at an unreachable ingress or site, or has a call
+/// with an agent on one of the `lost_connectors`.
+pub(super) fn is_stranded_customer(contact: &Contact, lost_connectors: &[PrincipalId]) -> bool {
+    let is_cut_off = match contact.stage {
+        Stage::Stranded { .. } => true,
+        Stage::Accepted { .. } | Stage::Connected { .. } | Stage::Held { .. } => {
+            contact.channel.medium() == Medium::Voice && lost_connectors.contains(&contact.ingress)
+        }
+        _ => false,
+    };
+    // An agent's call that was never answered creates no need.
+    is_cut_off
+        && (!contact.is_outgoing() || contact.answered.is_some())
         && record::customer(contact.channel, &contact.attributes).is_some()
 }
 

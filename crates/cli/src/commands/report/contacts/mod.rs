@@ -165,7 +165,9 @@ pub(crate) fn read(
     };
     limit.check(records.more)?;
     records.to_call_back = args.call_back;
-    records.live.retain(|live| live.stage == "stranded");
+    records.live.retain(client::record::is_stranded);
+    // A caller whose last known stage is `connected` may have been disconnected too.
+    records.live.iter_mut().for_each(|live| "stranded".clone_into(&mut live.stage));
     let now_ms = records.freshness.now_ms;
     let stranded = records.live.iter().map(|live| LiveDetails::of(live.clone(), now_ms));
     records.stranded = stranded.map(LiveDetails::search_hit).collect();
@@ -251,7 +253,7 @@ pub(crate) struct ContactRecords {
     /// Whether earlier matches may have been cut off by the limit.
     pub more: bool,
     pub contacts: Vec<RecordRow>,
-    /// The unserved customers who still wait at an unreachable ingress or site.
+    /// The customers who were waiting or talking at an unreachable ingress or site.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     stranded: Vec<SearchHit>,
     /// The other ids of the requested customer, whose contacts are included.
