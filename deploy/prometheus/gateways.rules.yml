@@ -147,13 +147,15 @@ groups:
       - alert: QuorumcallGatewayCertificateExpiring
         expr: >-
           quorumcall_gateway_certificate_expiry_timestamp_seconds - time() < 7 * 86400
+          unless quorumcall_gateway_certificate_expiry_timestamp_seconds - time()
+          > quorumcall_gateway_certificate_lifetime_seconds * 7 / 90
         for: 15m
         labels: { severity: page }
         annotations:
           summary: "Gateway {{ $labels.instance }} has a certificate that expires within 7 days"
           description: >-
-            For the kinds `https` and `chat`, replace the certificate files. For `client`, the log
-            shows why renewal fails.
+            For `client` and automatic certificates, the log shows why renewal fails. Otherwise,
+            replace the certificate files.
           runbook: docs/gateway-metrics.md#alerts
 
       - alert: QuorumcallGatewayInboxDown

@@ -162,6 +162,10 @@ tests:
       - { series: 'up{job="quorumcall",instance="kyiv-1"}', values: "1x60" }
       - { series: 'quorumcall_gateway_certificate_expiry_timestamp_seconds{job="quorumcall-gateway",instance="kyiv",kind="https"}', values: "605400x60" }
       - { series: 'quorumcall_gateway_certificate_expiry_timestamp_seconds{job="quorumcall-gateway",instance="kyiv",kind="client"}', values: "7776000x60" }
+      # A fresh 24-hour certificate is not overdue.
+      - { series: 'quorumcall_gateway_certificate_expiry_timestamp_seconds{job="quorumcall-gateway",instance="kyiv",kind="chat"}', values: "86400x60" }
+      - { series: 'quorumcall_gateway_certificate_lifetime_seconds{job="quorumcall-gateway",instance="kyiv",kind="chat"}', values: "86400x60" }
+      - { series: 'quorumcall_gateway_certificate_lifetime_seconds{job="quorumcall-gateway",instance="kyiv",kind="https"}', values: "7776000x60" }
     promql_expr_test:
       - { expr: ALERTS, eval_time: 9m }
       - expr: 'count by (alertname, alertstate) (ALERTS)'

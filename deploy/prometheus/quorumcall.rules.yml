@@ -346,10 +346,13 @@ groups:
           runbook: docs/operations.md#export-overdue
 
       # Every node exports the same credentials; `max` ignores a node that has not applied a renewal yet.
+      # The margins of an HTTPS certificate shrink with a lifetime below 90 days.
       - alert: QuorumcallCredentialExpiresIn7Days
         expr: >-
           max by (job, kind, principal) (quorumcall_credential_expiry_timestamp_seconds{kind=~".*certificate"})
           - time() < 7 * 86400
+          unless on (job, kind, principal) quorumcall_credential_expiry_timestamp_seconds - time()
+          > quorumcall_credential_lifetime_seconds * 7 / 90
         for: 15m
         labels: { severity: page }
         annotations:
@@ -358,7 +361,10 @@ groups:
           runbook: docs/operations.md#credential-expiring
 
       - alert: QuorumcallCredentialExpiresIn25Days
-        expr: max by (job, kind, principal) (quorumcall_credential_expiry_timestamp_seconds) - time() < 25 * 86400
+        expr: >-
+          max by (job, kind, principal) (quorumcall_credential_expiry_timestamp_seconds) - time() < 25 * 86400
+          unless on (job, kind, principal) quorumcall_credential_expiry_timestamp_seconds - time()
+          > quorumcall_credential_lifetime_seconds * 25 / 90
         for: 1h
         labels: { severity: ticket }
         annotations:

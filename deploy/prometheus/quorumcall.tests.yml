@@ -301,6 +301,9 @@ tests:
       - { series: 'quorumcall_credential_expiry_timestamp_seconds{job="quorumcall",kind="certificate",principal="crm"}', values: "1728000x70" }
       - { series: 'quorumcall_credential_expiry_timestamp_seconds{job="quorumcall",kind="certificate",principal="lobby"}', values: "8640000x70" }
       - { series: 'quorumcall_credential_expiry_timestamp_seconds{job="quorumcall",kind="api-key",principal="crm"}', values: "259200x70" }
+      # A fresh 24-hour certificate is not overdue.
+      - { series: 'quorumcall_credential_expiry_timestamp_seconds{job="quorumcall",kind="https-certificate",principal="lobby"}', values: "86400x70" }
+      - { series: 'quorumcall_credential_lifetime_seconds{job="quorumcall",kind="https-certificate",principal="lobby"}', values: "86400x70" }
     promql_expr_test:
       - expr: 'count by (alertname, principal) (ALERTS{alertname=~"QuorumcallCredential.*",alertstate="firing"})'
         eval_time: 65m

@@ -27,6 +27,7 @@ pub(super) async fn run_gateway<T: Transport, RT: AsyncRuntime>(mut client: Clie
         let report = ReportServicesRequest {
             site: site.to_string(),
             services: vec![ServiceReport { kind, name, state, ..Default::default() }],
+            centre_web_app: (!is_failing).then(|| "https://desk.example".to_owned()),
             relay: true,
             feature_level: acd::level::LATEST,
             ..Default::default()

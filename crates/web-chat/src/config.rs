@@ -29,7 +29,7 @@ pub struct ChatConfig {
     pub widget: Option<WidgetConfig>,
     pub(crate) trusted_proxies: TrustedProxies,
     /// Whether `/` shows a widget.
-    pub(crate) has_sample_page: bool,
+    pub has_sample_page: bool,
 }
 
 /// The configuration of one widget.
@@ -53,13 +53,6 @@ pub struct WidgetConfig {
     pub(crate) has_form: bool,
     /// The valid public key that verifies the tokens of signed-in visitors.
     pub(crate) identity_key: Option<String>,
-}
-
-impl ChatConfig {
-    /// Returns the public URL of the sample page, if there is one.
-    pub fn sample_page_url(&self) -> Option<&str> {
-        self.address.as_deref().filter(|_| self.has_sample_page)
-    }
 }
 
 /// The destination of offline messages.

@@ -12,6 +12,7 @@
  * @property {Scope} closes The scope for closing queues, which operators may also do.
  * @property {string} site The site of the gateway that responded.
  * @property {string[]} gateways
+ * @property {string | null} [centre_address] The web app's origin under the name that all sites share.
  * @property {string | null} until When the sign-in expires.
  * @property {boolean} renewed Whether the identity provider keeps renewing the sign-in.
  * @property {boolean} [island] Whether the gateway's site is in island mode.

@@ -66,7 +66,9 @@ fn gateways_survive_a_snapshot_but_not_their_site() {
     let mut s = scene();
     let config = SiteConfig::new(site("kyiv-2"), label("Kyiv 2"));
     s.apply_ok("olena", SiteCommand::Put { config, expected: None });
-    s.apply_ok("node-1", record("kyiv-2", |_| {}));
+    let centre_origin = Some(label("https://desk.example"));
+    s.apply_ok("node-1", record("kyiv-2", |gateway| gateway.centre_web_app = centre_origin));
+    assert!(s.centre.gateways().any(|gateway| gateway.centre_web_app.is_some()));
     assert!(restored(&s.centre).gateways().eq(s.centre.gateways()));
     s.apply_ok("olena", SiteCommand::Delete { site: site("kyiv-2"), expected: None });
     assert_eq!(s.centre.gateways().count(), 1);

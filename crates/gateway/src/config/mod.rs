@@ -552,6 +552,7 @@ impl GatewayToml {
             prompts_listen: None,
             numbers,
             phones: PhoneRoutes {
+                endpoints: Default::default(),
                 sites,
                 outside,
                 trunk,

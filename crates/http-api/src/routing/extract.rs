@@ -39,8 +39,11 @@ pub(crate) struct WebApp(pub WebAppConfig);
 impl FromRequestParts<Arc<AppState>> for WebApp {
     type Rejection = Problem;
 
-    async fn from_request_parts(_: &mut Parts, state: &Arc<AppState>) -> Result<Self, Problem> {
-        state.web_app().cloned().map(Self)
+    async fn from_request_parts(parts: &mut Parts, state: &Arc<AppState>) -> Result<Self, Problem> {
+        // HTTP/2 has no `Host` header.
+        let header = || parts.headers.get(hyper::header::HOST)?.to_str().ok();
+        let host = parts.uri.authority().map(|authority| authority.as_str()).or_else(header);
+        Ok(Self(state.web_app()?.clone().for_host(host)))
     }
 }
 

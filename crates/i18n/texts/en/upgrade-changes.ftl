@@ -15,7 +15,9 @@ upgrade-change-contact-files = Voicemails, screenshots and agents' files are kep
 upgrade-change-recordings = If a queue records calls, the cluster keeps new recordings at two sites: unencrypted in a node's data directory, where no `recordings_dir` is set. `default_holder = false` in node.toml exempts a node. Removing a node waits for the last copy.
 upgrade-change-rescue = Callers who were lost with their PBX are called back automatically, unless their site has rescue_after = "never".
 upgrade-change-island-mode = If no site has island mode, it is enabled at the sites of `quorumcall serve`.
+upgrade-change-late-results = An outbound call or callback waits up to an hour for its disconnected connector. Without a report, an outbound call closes as lost-ingress instead of unreached.
 upgrade-change-lookups = CRM lookups are signed.
+upgrade-change-centre-name = Invitation links and widgets' script lines use the centre's DNS name, and a site that had only that name is also listed under its own.
 upgrade-change-agents-work = Script answers are accepted for five minutes after wrap-up, and an erasure keeps the attachments of drafts to other customers.
 upgrade-change-waiting-chats = A chat waits for an agent even if its visitor leaves or wait_max expires, and replies are e-mailed to a visitor who left an address. A parked conversation waits up to 8 hours for an owner who is at work.
 upgrade-change-blocks = A block of a web form's mail applies only to its author. An existing block whose author is no longer known covers only mail that the sender wrote.
@@ -23,4 +25,8 @@ upgrade-change-fallback-queue = A messenger's message goes to another queue if i
 upgrade-change-erased-list = `customer erased` and `customer erase --erased` encrypt the list with the recovery key, unless you add --clear-text.
 upgrade-change-agent-initiated = A conversation that an agent starts, reopens or resumes counts as handled, but not as offered or answered. The service level of written channels may fall.
 upgrade-change-agent-time = Agents' handling and available time is split among the intervals and days that it spans. Earlier occupancy figures do not change.
+upgrade-change-work-sites = Agents work at their home site, or at the site of a desk phone that they select, wherever they log in. Site policies, counts and reports follow, and pages move to the gateway of that site.
+upgrade-change-drains = A drain or planned failover, even one in progress, moves sessions to other sites and keeps the site's agents working. Add --off-duty to stop them.
 upgrade-change-voice-only = From their next login, agents who log in by phone are offered only calls.
+upgrade-change-site-trunks = PBXs on which `gateway setup` has run again call each other through automatic trunks, unless they have hand-written ones. Open the RTP ports between their sites.
+upgrade-change-local-access = The owner of a voter's directory can run commands there as an administrator, and the role operator can move agents.

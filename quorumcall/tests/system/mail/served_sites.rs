@@ -22,6 +22,7 @@ use crate::world::{expect_success, wait_until};
 const SERVICES: &str = "10.0.0.1";
 const ACME: [&str; 2] = ["--acme-directory", "https://10.0.0.1:14000/dir"];
 const DOMAIN: [&str; 2] = ["--domain", "desk.example"];
+/// The first site has no name of its own, and the CA reaches only that site under the centre's.
 const HOSTS: &str = "127.0.0.1 localhost wrong.example\n10.0.1.2 desk.example\n10.0.2.2 lviv.desk.example\n10.0.3.2 odesa.desk.example\n";
 
 struct Internet {
@@ -53,6 +54,17 @@ impl Internet {
             "certificateValidityPeriod": certificate_lifetime_s,
         } });
         fs::write(mail.path("pebble.json"), config.to_string()).unwrap();
+        let internet = Self { pebble: Self::start_pebble(&mail), mail };
+        fs::write(
+            internet.mail.path("root.pem"),
+            internet.curl("ca.pem", &["https://127.0.0.1:15000/roots/0"]),
+        )
+        .unwrap();
+        internet
+    }
+
+    /// Pebble starts without accounts.
+    fn start_pebble(mail: &MailServers) -> Process {
         let mut pebble = Command::new("pebble");
         // By default, Pebble delays validations and rejects valid nonces at random.
         pebble.env_clear().envs([("PEBBLE_VA_NOSLEEP", "1"), ("PEBBLE_WFE_NONCEREJECT", "0")]);
@@ -63,13 +75,7 @@ impl Internet {
         wait_until("Pebble", || {
             [14000, 15000].iter().all(|port| TcpStream::connect(("127.0.0.1", *port)).is_ok())
         });
-        let internet = Self { mail, pebble };
-        fs::write(
-            internet.mail.path("root.pem"),
-            internet.curl("ca.pem", &["https://127.0.0.1:15000/roots/0"]),
-        )
-        .unwrap();
-        internet
+        pebble
     }
 
     fn curl(&self, trusted: &str, args: &[&str]) -> String {
@@ -86,7 +92,11 @@ impl Internet {
 
     /// Returns the serial number of the certificate that `url` presents, after verifying it.
     fn serial(&self, url: &str) -> String {
-        let chain = self.curl("root.pem", &["-o", "/dev/null", "-w", "%{certs}", url]);
+        self.serial_with(&[url])
+    }
+
+    fn serial_with(&self, args: &[&str]) -> String {
+        let chain = self.curl("root.pem", &[&["-o", "/dev/null", "-w", "%{certs}"], args].concat());
         chain.lines().find(|line| line.starts_with("Serial Number")).unwrap().to_owned()
     }
 
@@ -125,6 +135,16 @@ fn certificate_is_obtained_and_renewed() {
             wait_until("the renewal", || internet.serial(url) != first);
         }
         process.stop();
+
+        // The CA loses the account, and only the account's file remains.
+        drop(internet.pebble);
+        let _reinstalled = Internet::start_pebble(&internet.mail);
+        for file in fs::read_dir(site.path("")).unwrap().map(|entry| entry.unwrap().path()) {
+            if file.extension().is_some_and(|it| it == "pem" || it == "backoff") {
+                fs::remove_file(file).unwrap();
+            }
+        }
+        site.start(&[]).stop();
         assert!(site.start(&["--domain", "none"]).log().contains("http://127.0.0.1:8400"));
     });
 }
@@ -193,6 +213,20 @@ fn chat_and_mailbox_continue_when_the_first_site_loses_power() {
             );
             guide.wait_for_all(&[tolerance]);
             process
+        });
+        let serials = ["10.0.1.2", "10.0.2.2", "10.0.3.2"].map(|ip| {
+            let route = format!("::{ip}:");
+            let widget = "https://desk.example:8443/widgets/web/widget.js";
+            let serial = internet.serial_with(&["--connect-to", &route, widget]);
+            let origin = "Origin: https://desk.example";
+            let sign_in = ["--connect-to", &route, "-H", origin, "https://desk.example/seat/ways"];
+            assert_eq!(internet.serial_with(&sign_in), serial);
+            serial
+        });
+        assert!(serials[0] != serials[1] && serials[1] != serials[2], "{serials:?}");
+        assert_eq!(internet.serial("https://lviv.desk.example/livez"), serials[1]);
+        wait_until("the reminder of the first site's name", || {
+            first.run("alarm list").contains("https-name-failing:main.desk.example@main")
         });
         // Both pages were opened before the other sites existed.
         agent.wait_for_script("localStorage['quorumcall.gateways'].includes('odesa')");

@@ -6,10 +6,14 @@ import {announce} from '../../components/toast.js'
 import {button} from '../../components/widgets.js'
 import {h, setText} from '../../core/dom.js'
 import {t} from '../../core/i18n.js'
+import {store} from '../../core/store.js'
 import {callout} from './section.js'
 
-/** Returns the URL of `path` at the gateway in use, since the page's own site may be down. @param {string} path */
-export const shareableUrl = path => gateways()[0] + path
+/**
+ * Returns the URL of `path` under the centre's name, or else at the gateway in use, since the page's own site may be down.
+ * @param {string} path
+ */
+export const shareableUrl = path => (store.state.user?.centre_address ?? gateways()[0]) + path
 
 /**
  * Builds a read-only field with a button that copies its value.

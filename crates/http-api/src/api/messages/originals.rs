@@ -92,8 +92,10 @@ async fn get_original(
     let file = fetched.map_err(|error| fetch_problem(&recorded.inbox, &error))?.into();
     Ok(match part {
         OriginalPart::Text => transfer.plain_text(file),
-        OriginalPart::Html => transfer
-            .sandboxed_html(file, &state.web_app().map(WebAppConfig::gateways).unwrap_or_default()),
+        OriginalPart::Html => transfer.sandboxed_html(
+            file,
+            &state.web_app().map(WebAppConfig::page_origins).unwrap_or_default(),
+        ),
         OriginalPart::Raw => transfer.download(&format!("{}-{seq}.eml", recorded.contact), file),
         OriginalPart::Attachment(index) => {
             transfer.download(&content.attachments[index].name, file)
