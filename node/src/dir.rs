@@ -3,7 +3,7 @@
 use std::fs::{self, Metadata, Permissions};
 use std::io;
 use std::os::unix::fs::{DirBuilderExt, MetadataExt, PermissionsExt};
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use rustix::fs::{Access, Mode};
 
@@ -22,6 +22,14 @@ pub const RECORDINGS: &str = "recording-store";
 
 /// The name of the node's directory within a site's directory of `quorumcall serve`.
 pub const SITE_NODE: &str = "node";
+
+/// Returns the node's directory within `path` if that is a site's directory, and otherwise `path`.
+pub fn node_dir_of(path: &Path) -> PathBuf {
+    match path.join(i18n::SITE_SETTINGS_FILE).exists() {
+        true => path.join(SITE_NODE),
+        false => path.to_owned(),
+    }
+}
 
 /// Creates a directory accessible only to its owner, unless it already exists.
 pub fn create_private(path: &Path) -> io::Result<()> {

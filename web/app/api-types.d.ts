@@ -761,12 +761,25 @@ export type ClusterNode = {
   state: string
 }
 
+/** The remaining work of a site's removal. */
+export type SiteRemovalStatus = {
+  consequences: string[]
+  detail?: string | null
+  loses_tolerance: boolean
+  state: string
+  successor: string
+}
+
 /** The cluster's nodes, and what their placement survives. */
 export type ClusterNodes = {
   /** The time at which this data was current. */
   as_of?: string | null
   /** The sites whose loss would stop the cluster now. */
   critical_sites: string[]
+  /** How the responding gateway's site runs: `serve`, `service` or `separate`. */
+  installation: string
+  /** The sites that have no node, as after a recovery. */
+  sites_without_nodes: string[]
   /** Whether all nodes have loopback addresses, so that no other machine can join. */
   is_local: boolean
   /** Pass this to `/v1/events` as `since` to receive all later changes. Null if the data comes from a site in island mode. */

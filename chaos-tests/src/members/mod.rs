@@ -166,6 +166,8 @@ fn join_token(cluster: &Cluster, secret: [u8; 32], site: SiteId, role: NodeRole)
         cluster: cluster.cluster_id(),
         ca_hash: cluster.ca_hash(),
         expires_ms: u64::MAX,
+        serve_toml: String::new(),
+        replaces: None,
         secret,
         addresses: cluster.members().iter().map(address).collect(),
         site,

@@ -18,6 +18,9 @@ const CHECKSUM_BYTES: usize = 4;
 /// Maximum number of node addresses in a join token.
 pub const ADDRESSES_MAX: usize = 5;
 
+/// What remains of a token's 4,096 characters beside five addresses of the maximum length.
+const OPTIONS_BYTES_MAX: usize = 1_500;
+
 /// The secret in a join token.
 pub struct Secret([u8; 32]);
 
@@ -51,16 +54,26 @@ impl Secret {
         role: stored::NodeRole,
         expires_ms: u64,
     ) -> String {
+        let (site, role) = (site.to_owned(), role.into());
+        self.token_from(
+            identity,
+            api::JoinToken { addresses, site, role, expires_ms, ..Default::default() },
+        )
+    }
+
+    /// Like [`token`](Self::token), with all fields of `contents` but the cluster, its CA and the
+    /// secret. Omits inherited options that would make the token too long.
+    pub fn token_from(&self, identity: &Identity, mut contents: api::JoinToken) -> String {
+        if contents.serve_toml.len() > OPTIONS_BYTES_MAX {
+            contents.serve_toml.clear();
+        }
         let cluster = u128::from_str_radix(&identity.cluster, 16).unwrap_or_default();
         let ca_hash = digest(&SHA256, identity.authority_der()).as_ref().to_vec();
         let token = api::JoinToken {
             cluster: cluster.to_be_bytes().to_vec().into(),
             authority: ca_hash.into(),
             secret: self.0.to_vec().into(),
-            addresses,
-            site: site.to_owned(),
-            role: role.into(),
-            expires_ms,
+            ..contents
         };
         let mut bytes = token.encode_to_vec();
         let check = digest(&SHA256, &bytes);

@@ -72,10 +72,10 @@ pub struct FailureAssessment {
 #[non_exhaustive]
 pub struct Weakness {
     /// `quorum`, `isolated-site`, `queue`, `skill`, `inbound-calls`, `outbound-calls`, `inbox`,
-    /// `web-app`, `integration`, `records`, `assets`, `ca-key`, `recordings`, `below-target` or
-    /// `below-target-at-peak`. Null if unknown.
+    /// `web-app`, `integration`, `records`, `assets`, `ca-key`, `recordings`, `name`, `file`,
+    /// `setting`, `ssh-login`, `below-target` or `below-target-at-peak`. Null if unknown.
     pub kind: Option<String>,
-    /// The affected site, queue, skill, inbox or integration.
+    /// The affected site, queue, skill, inbox, integration, DNS name or key of `gateway.toml`.
     pub subject: Option<String>,
     /// The affected medium, if a queue or skill keeps agents for its other media.
     pub medium: Option<String>,

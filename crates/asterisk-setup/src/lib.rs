@@ -92,6 +92,11 @@ impl SetupArgs {
     }
 }
 
+/// Returns whether a setup has connected an Asterisk to the gateway in `gateway_dir`.
+pub fn is_set_up(gateway_dir: &std::path::Path) -> bool {
+    gateway_dir.join(record::RECORD_FILE).exists()
+}
+
 /// Returns whether this machine has an `asterisk` program.
 pub fn is_asterisk_installed() -> bool {
     console::BINARY_PATHS

@@ -74,6 +74,11 @@ impl Advice {
     }
 }
 
+/// Returns whether `quorumcall serve` runs this machine's site, and so probably the other sites.
+fn is_served() -> bool {
+    crate::Installation::current().is_serve()
+}
+
 /// A function that returns an alarm's explanation in the current language.
 type AlarmExplanation = fn() -> &'static str;
 
@@ -89,22 +94,37 @@ const ALARM_EXPLANATIONS: &[(&[&str], AlarmExplanation)] = &[
     (&["site-returning-by-hand"], || tr!("advice-site-returning")),
     (&["drill-overdue"], || tr!("advice-drill-overdue")),
     (&["campaign-suspended"], || tr!("advice-campaign-suspended")),
-    (&["old-nodes"], || tr!("advice-old-nodes")),
+    (&["old-nodes"], || match is_served() {
+        true => tr!("advice-old-nodes-serve"),
+        false => tr!("advice-old-nodes"),
+    }),
+    (&["site-without-nodes"], || tr!("advice-site-without-nodes")),
     (&["restore-held"], || tr!("advice-restore-held")),
     (&["retention-resumes"], || tr!("advice-retention-resumes")),
     (&["backup-missing", "backup-old"], || tr!("advice-backup-overdue")),
     (&["backup-skipped"], || tr!("advice-backup-skipped")),
-    (&["backup-no-key"], || tr!("advice-backup-no-key")),
+    (&["backup-former-failed"], || tr!("advice-backup-former-failed")),
     (&["backup-failed"], || tr!("advice-backup-failed")),
-    (&["backup-unrestorable", "backup-unchecked"], || tr!("advice-backup-unproven")),
+    (&["backup-unrestorable", "backup-unchecked", "backup-check-skipped"], || {
+        tr!("advice-backup-unproven")
+    }),
     (&["backup-list-stale"], || tr!("advice-backup-list-stale")),
     (&["backup-one-machine"], || tr!("advice-backup-one-machine")),
     (&["recovery-key-unconfirmed"], || tr!("advice-recovery-key-unconfirmed")),
     (&["drill-failed"], || tr!("advice-drill-failed")),
     (&["drain-expired"], || tr!("advice-drain-expired")),
-    (&["node-silent"], || tr!("advice-node-unreachable")),
-    (&["node-unreachable"], || tr!("advice-node-inbound-blocked")),
-    (&["address-differs"], || tr!("advice-node-address-mismatch")),
+    (&["node-silent"], || match is_served() {
+        true => tr!("advice-node-unreachable-serve"),
+        false => tr!("advice-node-unreachable"),
+    }),
+    (&["node-unreachable"], || match is_served() {
+        true => tr!("advice-node-address-serve"),
+        false => tr!("advice-node-inbound-blocked"),
+    }),
+    (&["address-differs"], || match is_served() {
+        true => tr!("advice-node-address-serve"),
+        false => tr!("advice-node-address-mismatch"),
+    }),
     (&["profile-too-fast"], || tr!("advice-node-high-latency")),
     (&["clock-off"], || tr!("advice-clock-skew")),
     (&["disk-full"], || tr!("advice-disk-full")),
@@ -125,8 +145,14 @@ const ALARM_EXPLANATIONS: &[(&[&str], AlarmExplanation)] = &[
         tr!("advice-credential-expiry")
     }),
     (&["ca-certificate-expires"], || tr!("advice-ca-certificate")),
-    (&["connector-gone"], || tr!("advice-connector-down")),
-    (&["gateway-silent"], || tr!("advice-gateway-silent")),
+    (&["connector-gone"], || match is_served() {
+        true => tr!("advice-connector-down-serve"),
+        false => tr!("advice-connector-down"),
+    }),
+    (&["gateway-silent"], || match is_served() {
+        true => tr!("advice-gateway-silent-serve"),
+        false => tr!("advice-gateway-silent"),
+    }),
     (&["pbx-failing"], || tr!("advice-pbx-failing")),
     (&["trunk-failing"], || tr!("advice-trunk-failing")),
     (&["site-trunk-failing"], || tr!("advice-site-trunk-failing")),
@@ -171,6 +197,7 @@ fn suggested_commands(kind: &str) -> (&'static str, Option<&'static str>) {
         "drill-overdue" => ("drill schedule", None),
         "campaign-suspended" => ("campaign show CAMPAIGN", None),
         "old-nodes" => ("node list", None),
+        "site-without-nodes" => ("site replace SITE", None),
         "restore-held" => ("snapshot held", None),
         _ if kind.starts_with("backup-") => ("snapshot status", None),
         "recovery-key-unconfirmed" => ("snapshot key", None),
@@ -192,7 +219,7 @@ fn suggested_commands(kind: &str) -> (&'static str, Option<&'static str>) {
         | "recording-files-failing"
         | "transcription-failing" => ("service list", None),
         "no-spare-city" | "profile-too-fast" => ("node list", None),
-        "node-unreachable" | "address-differs" => ("node address NODE _", None),
+        "node-unreachable" | "address-differs" if !is_served() => ("node address NODE _", None),
         "calendar-ends" | "calendar-outdated" | "days-end" | "days-outdated" => {
             ("apply -f _", None)
         }

@@ -51,6 +51,13 @@ impl AutomaticBackups for TestService {
         Err(no_ca_key())
     }
 
+    async fn get_site_options(
+        &self,
+        _: Request<api::GetSiteOptionsRequest>,
+    ) -> Result<Response<api::GetSiteOptionsResponse>, Status> {
+        Ok(Response::new(api::GetSiteOptionsResponse::default()))
+    }
+
     async fn set_site_options(
         &self,
         _: Request<api::SetSiteOptionsRequest>,

@@ -37,6 +37,10 @@ pub struct Token {
     pub role: stored::NodeRole,
     /// The expiry, in milliseconds since the Unix epoch by the cluster's clock.
     pub expires_ms: u64,
+    /// The options that `quorumcall serve` inherits, or an empty string.
+    pub serve_toml: String,
+    /// The id of the member that the joining node replaces.
+    pub replaces: Option<u64>,
 }
 
 impl fmt::Debug for Token {
@@ -96,7 +100,14 @@ impl Token {
             role,
             site: SiteId::new(&decoded.site).map_err(|_| invalid())?,
             expires_ms: decoded.expires_ms,
+            serve_toml: decoded.serve_toml,
+            replaces: decoded.replaces,
         })
+    }
+
+    /// Returns whether the token's cluster uses `ca_certificate`, in DER.
+    pub fn has_ca(&self, ca_certificate: &[u8]) -> bool {
+        sha256(&[ca_certificate]) == self.ca_hash
     }
 
     /// Returns the key with which the joiner signs its request.
@@ -127,6 +138,7 @@ mod tests {
             site: "lviv".into(),
             role: stored::NodeRole::Voter.into(),
             expires_ms: 5,
+            ..Default::default()
         };
         change(&mut token);
         let mut bytes = token.encode_to_vec();

@@ -36,6 +36,7 @@ pub use json_output::{json_error, json_usage_error};
 pub use name::{STANDALONE_NAME, is_standalone};
 pub use output::say;
 pub use subcommands::join::read_token_text;
+pub use subcommands::recover::{PlannedRecovery, finish_recovery, recovery_code};
 pub use subcommands::restore::{fallback_profile, print_restored, restore};
 pub use subcommands::run::{end_foreground, run_in_foreground};
 

@@ -8,7 +8,7 @@ use asterisk_setup::SetupArgs;
 use clap::Subcommand;
 use cli::{CommandOutput, ErrorCode, Failure, Output, expired_identity, unusable_identity};
 use gateway::{ConfigError, DEFAULT_CONFIG_FILE, GatewayError, ServicesConfig, serve};
-use i18n::{localise_or_quote, localise_received, tr};
+use i18n::{Installation, localise_or_quote, localise_received, tr};
 use node::program::{RunOptions, end_foreground, run_in_foreground};
 
 use crate::errors;
@@ -65,7 +65,9 @@ impl GatewayVerb {
             Self::Run { config, run } => Self::run_gateway(config, run),
             Self::Setup(args) => return args.run(output),
             Self::Check { config } => {
-                let installed = Path::new(INSTALLED_CONFIG_FILE);
+                let served =
+                    Installation::current().site_dir().map(|it| it.join(DEFAULT_CONFIG_FILE));
+                let installed = served.as_deref().unwrap_or(Path::new(INSTALLED_CONFIG_FILE));
                 let is_unset = config == Path::new(DEFAULT_CONFIG_FILE) && !config.exists();
                 let config = if is_unset && installed.exists() { installed } else { config };
                 return check::run(&load_config(config, tr!("gateway-check-error"))?, output);

@@ -6,6 +6,7 @@ use std::path::PathBuf;
 
 use acd::features::sign_in::gateway_principal;
 use acd::ids::{PrincipalId, SiteId};
+use acd::text::Label;
 use clap::Args;
 use i18n::format_rejection;
 use node::program::{
@@ -24,13 +25,14 @@ pub struct ServeArgs {
     /// Directory of the site's data and settings. Default: ~/.local/share/quorumcall
     #[arg(long, value_name = "DIR")]
     pub data: Option<PathBuf>,
-    /// Name of the site, which cannot be changed later. Default: main, or the backup's first site
+    /// Name of the site, which cannot be changed later. Default: main, or the site that took the backup
     #[arg(long, value_name = "SITE", value_parser = parse_site)]
     pub site: Option<SiteId>,
     /// User name of the first administrator. Default: admin
     #[arg(long, value_name = "NAME", value_parser = parse_admin)]
     pub admin: Option<PrincipalId>,
-    /// Add this machine to an existing centre; `@FILE` reads the token from a file
+    /// Add this machine to an existing centre, or replace a site's machine; `@FILE` reads the token
+    /// from a file. Inherits the options that are not given. Ignored once the token is spent
     #[arg(long, value_name = "TOKEN", conflicts_with_all = ["site", "admin"])]
     pub join: Option<String>,
     /// Join as a witness, which votes but serves no users
@@ -43,7 +45,17 @@ pub struct ServeArgs {
     /// Keys and lists of a restore
     #[command(flatten)]
     pub inputs: RestoreInputs,
-    /// Serve HTTPS at this domain, or at SITE.DOMAIN on a site that joined. Obtains the certificate
+    /// Restart the centre from this site after a permanent loss of the quorum. Shows a plan first;
+    /// the plan's CODE confirms it, and is ignored at later starts
+    #[arg(long, value_name = "CODE")]
+    pub recover: Option<Option<String>>,
+    /// Another stopped survivor: its directory, or its `node check -o json` output; repeatable
+    #[arg(long, value_name = "DIR|FILE", requires = "recover")]
+    pub survivor: Vec<PathBuf>,
+    /// Reason for the recovery, for the audit log: 1 to 200 bytes
+    #[arg(long, value_name = "TEXT", value_parser = parse_reason, requires = "recover")]
+    pub reason: Option<Label>,
+    /// Serve HTTPS at this domain and at SITE.DOMAIN. Obtains the certificate
     /// through ACME, and accepts the CA's terms of service. `none` returns to loopback
     #[arg(long, value_name = "DOMAIN", value_parser = parse_domain)]
     pub domain: Option<String>,
@@ -86,6 +98,10 @@ fn parse_site(text: &str) -> Result<SiteId, String> {
     SiteId::new(text)
         .and_then(|site| gateway_principal(&site).map(|_| site))
         .map_err(|why| format_rejection(&why))
+}
+
+fn parse_reason(text: &str) -> Result<Label, String> {
+    Label::new(text).map_err(|why| format_rejection(&why))
 }
 
 fn parse_socket(text: &str) -> Result<SocketAddr, String> {

@@ -11,19 +11,16 @@ use node::program::say;
 use rustix::process::geteuid;
 use tokio::task::spawn_blocking;
 
+use super::addresses::default_address;
 use super::directory::SiteDirectory;
 use super::failure;
-use super::join::source_address;
 use super::node_process::{system_failure, wait_for_exit};
-
-/// A documentation address (RFC 5737), to which only the default route leads.
-const REMOTE: ([u8; 4], u16) = ([203, 0, 113, 1], 9);
 
 pub async fn connect(dir: &SiteDirectory, media_address: Option<IpAddr>) -> Result<(), Failure> {
     if !asterisk_setup::is_asterisk_installed() {
         return Err(failure(tr!("setup-asterisk-missing"), tr!("serve-asterisk-install")));
     }
-    let address = media_address.or_else(|| source_address(REMOTE.into()).ok());
+    let address = media_address.or_else(default_address);
     let address = address.ok_or_else(|| {
         failure(tr!("serve-asterisk-no-route"), tr!("serve-asterisk-no-route-remedy"))
     })?;

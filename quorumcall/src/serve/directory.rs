@@ -8,19 +8,20 @@ use std::path::{Path, PathBuf};
 use std::{env, fs, mem};
 
 use cli::Failure;
-use i18n::{localise_or_quote, tr};
+use i18n::{SITE_SETTINGS_FILE as SETTINGS_FILE, localise_or_quote, tr};
 use node::backup::KEPT_ENTRIES;
-use node::bootstrap::{CONFIG_FILE, OPERATOR_FILE};
+use node::bootstrap::CONFIG_FILE;
 use node::config::NodeConfig;
 use node::dir::SITE_NODE;
+use node::program::say;
 use proto::files::Output;
 
-use super::join::{JoinRequest, is_node_emptied};
+use super::addresses::THIS_MACHINE;
+use super::join::JoinRequest;
 use super::restore::RestoreRecord;
 use super::settings::{SetupStage, SiteRole, SiteSettings};
 use super::{ServeArgs, failure};
 
-const SETTINGS_FILE: &str = "serve.toml";
 /// The file that a running node keeps locked.
 pub const NODE_LOCK_FILE: &str = "node.lock";
 const FILE_BYTES_MAX: u64 = 1 << 20;
@@ -71,9 +72,19 @@ impl SiteDirectory {
             }
             None => {}
         }
-        let settings = settings.with_args(args);
+        let mut settings = settings.with_args(args);
+        if let Some(address) = THIS_MACHINE.instead_of_centre_name(&settings, &previous) {
+            if previous.address.as_ref() != Some(&address) {
+                say(&tr!("serve-address-not-centre", address));
+            }
+            settings.address = Some(address);
+        }
+        if args.listen.is_none() {
+            let is_new = args.address.is_some() && settings.address != previous.address;
+            THIS_MACHINE.follow_address(&mut settings, is_new);
+        }
         let dir = Self { path, settings, restore, previous: Some(previous.clone()), _lock };
-        if join.is_none() || !is_node_emptied(&dir.settings, &dir.node_dir()) {
+        if join.is_none() {
             dir.check_node(&previous)?;
         }
         node::dir::restrict_permissions(&dir.path)
@@ -102,17 +113,18 @@ impl SiteDirectory {
 
     /// Saves the settings, and updates the generated part of `gateway.toml` unless it has been edited.
     fn save_changes(&self, previous: &SiteSettings) -> Result<(), Failure> {
-        let (file, old, new) =
-            (self.gateway_config(), previous.gateway_toml(), self.settings.gateway_toml());
+        let (file, settings) = (self.gateway_config(), &self.settings);
         match read(&file)? {
-            None => write(&file, &new)?,
-            Some(text) if old != new && text.starts_with(&old) => {
-                write(&file, &text.replacen(&old, &new, 1))?
-            }
-            Some(text) if previous.https != self.settings.https && !text.starts_with(&new) => {
-                return Err(self.edited_failure("--domain"));
-            }
-            Some(_) => {}
+            None => write(&file, &settings.gateway_toml())?,
+            Some(text) => match settings.update_gateway_toml(&text, previous) {
+                Some(updated) if updated != text => write(&file, &updated)?,
+                None if previous.https != settings.https
+                    && settings.update_gateway_toml(&text, settings).is_none() =>
+                {
+                    return Err(self.edited_failure("--domain"));
+                }
+                _ => {}
+            },
         }
         if *previous == self.settings { Ok(()) } else { self.save_settings() }
     }
@@ -133,8 +145,9 @@ impl SiteDirectory {
         self.path.join(SITE_NODE)
     }
 
+    /// Returns the identity with which the directory's owner administers the centre.
     pub fn admin_identity(&self) -> PathBuf {
-        self.node_dir().join(OPERATOR_FILE)
+        cli::connection::local_identity(&self.node_dir())
     }
 
     pub fn gateway_config(&self) -> PathBuf {
@@ -155,7 +168,7 @@ impl SiteDirectory {
         let (SiteSettings { stage, site, admin, .. }, node_dir) = (&self.settings, self.node_dir());
         if *stage != SetupStage::New && !node_dir.join(CONFIG_FILE).exists() {
             let why = tr!("serve-node-missing", dir = node_dir.display());
-            return Err(failure(why, tr!("serve-node-missing-remedy")));
+            return Err(failure(why, tr!("serve-node-missing-remedy", site)));
         }
         for (flag, new, value) in
             [("--site", site, &previous.site), ("--admin", admin, &previous.admin)]

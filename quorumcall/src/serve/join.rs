@@ -1,19 +1,20 @@
 //! `--join`: creates the site's node with `quorumcall node join`.
 
-use std::io::{self, BufRead, BufReader, Read, Write};
-use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr, ToSocketAddrs, UdpSocket};
+use std::io::{BufRead, BufReader, Read, Write};
+use std::net::ToSocketAddrs;
 use std::path::Path;
 use std::process::Stdio;
 use std::thread;
 use std::time::Duration;
 
 use acd::features::sign_in::gateway_principal;
+use acd::limits::TOKEN_TTL_MAX;
 use cli::Failure;
 use cli::process::Daemon;
 use client::{Client, ClientError};
 use i18n::{Language, error_text, format_rejection, localise_or_quote, tr};
 use node::bootstrap::{CONFIG_FILE, IDENTITY_FILE};
-use node::config::NodeConfig;
+use node::dir::SITE_NODE;
 use node::environment::{SystemClock, WallClock};
 use node::identity::Identity;
 use node::joining::{PENDING_FILE, Token};
@@ -22,115 +23,132 @@ use proto::api::v1::GetClusterRequest;
 use proto::stored::v1::NodeRole;
 use serde::Deserialize;
 
-use super::directory::{SiteDirectory, has_files};
+use super::addresses::{THIS_MACHINE, source_address};
+use super::directory::{SiteDirectory, has_files, initial_settings, read_settings};
 use super::node_process::{system_failure, wait_for_exit};
-use super::settings::{NODE_PORT, SetupStage, SiteRole, SiteSettings};
-use super::{ServeArgs, failure};
+use super::settings::{SetupStage, SiteRole, SiteSettings};
+use super::{ServeArgs, failure, inherit, rejoin};
 
 /// How long the token's cluster may take to report that it has removed the directory's node.
 const PROBE_TIMEOUT: Duration = Duration::from_secs(3);
 
-/// Returns whether a site that has run before needs a new node, because the old node's directory
-/// was emptied. The stage is never reset, since the node's disk may only be unmounted.
-pub fn is_node_emptied(settings: &SiteSettings, node_dir: &Path) -> bool {
-    settings.stage != SetupStage::New
-        && (!has_files(node_dir) || node_dir.join(PENDING_FILE).exists())
-}
-
+/// A join that the directory needs.
 pub struct JoinRequest {
     text: String,
     token: Token,
     role: SiteRole,
+    /// Whether the directory holds a node, which the new one replaces.
+    has_old_node: bool,
 }
 
 impl JoinRequest {
-    /// Reads and checks the token, if there is one.
-    pub fn from_args(args: &ServeArgs) -> Result<Option<Self>, Failure> {
+    /// Returns the join that `args` request, unless the site in `dir` keeps its node. A service
+    /// passes the option at every start, long after the token is spent or its file is deleted.
+    pub async fn if_needed(dir: &Path, args: &ServeArgs) -> Result<Option<Self>, Failure> {
         let Some(argument) = &args.join else { return Ok(None) };
+        let settings = read_settings(dir)?.map_or_else(|| initial_settings(dir, true), Ok)?;
+        let (node_dir, is_new) = (dir.join(SITE_NODE), settings.stage == SetupStage::New);
+        let has_old_node = has_files(&node_dir)
+            && !node_dir.join(PENDING_FILE).exists()
+            && (!is_new || settings.role == SiteRole::First);
+        let request = match Self::parse(argument, args.witness, has_old_node) {
+            Err(Failure { why, .. }) if has_old_node => {
+                say(&tr!("serve-join-ignored", why));
+                return Ok(None);
+            }
+            parsed => parsed?,
+        };
+        let identity = Identity::load(&node_dir.join(IDENTITY_FILE)).ok().filter(|_| has_old_node);
+        let is_foreign = settings.site != request.token.site.as_str()
+            || identity.as_ref().is_some_and(|node| node.cluster() != request.token.cluster);
+        if is_foreign && (has_old_node || !is_new) {
+            let why = tr!("serve-join-occupied", site = settings.site);
+            return Err(failure(why, tr!("serve-data-remedy")));
+        }
+        let is_needed = !has_old_node || request.supersedes(identity, &node_dir).await;
+        Ok(is_needed.then_some(request))
+    }
+
+    fn parse(argument: &str, is_witness: bool, has_old_node: bool) -> Result<Self, Failure> {
         let invalid = |why: String| failure(why, tr!("serve-token-remedy"));
         let parsed = read_token_text(argument).and_then(|text| Ok((Token::parse(&text)?, text)));
         let (token, text) =
             parsed.map_err(|error| invalid(localise_or_quote(&error.to_string()).to_string()))?;
         gateway_principal(&token.site).map_err(|why| invalid(format_rejection(&why)))?;
-        let role = match (token.role, args.witness) {
+        let role = match (token.role, is_witness) {
             (NodeRole::Witness, true) => SiteRole::Witness,
             (NodeRole::Voter, false) => SiteRole::Joined,
             _ => return Err(invalid(tr!("serve-token-role").to_owned())),
         };
-        Ok(Some(Self { text, token, role }))
+        Ok(Self { text, token, role, has_old_node })
     }
 
-    /// Takes the site from the token. A site that has run before keeps its options.
+    /// Returns whether the directory's node must give way: the token replaces it, it is damaged, or
+    /// the token's cluster has dropped it, as a recovery or a restore does.
+    async fn supersedes(&self, old: Option<Identity>, node_dir: &Path) -> bool {
+        if rejoin::staging_dir(node_dir).join(PENDING_FILE).exists() {
+            return true;
+        }
+        // A reusable token would bring back a machine that was removed on purpose.
+        let left_ms = self.token.expires_ms.checked_sub(SystemClock.now_ms());
+        if left_ms.is_none_or(|left_ms| left_ms > TOKEN_TTL_MAX.0) {
+            return false;
+        }
+        let Some((node, old)) = old.and_then(|old| Some((old.node()?, old))) else { return true };
+        if self.token.replaces == Some(node.0) || !self.token.has_ca(old.authority()) {
+            return true;
+        }
+        let Ok(identity) = client::Identity::load(&node_dir.join(IDENTITY_FILE)) else {
+            return false;
+        };
+        let probe = async {
+            let client = Client::new(&identity, &self.token.addresses, PROBE_TIMEOUT)?;
+            client.ask(GetClusterRequest::default()).await
+        };
+        let removal = error_text!("access-node-removed", node).message;
+        matches!(probe.await, Err(ClientError::NotPermitted { message }) if message == removal)
+    }
+
+    /// Gives a new machine the token's site and options. A site that has run here keeps its own.
     pub fn update_settings(
         &self,
         settings: &mut SiteSettings,
         args: &ServeArgs,
         node_dir: &Path,
     ) -> Result<(), Failure> {
-        if is_node_emptied(settings, node_dir) && settings.site == self.token.site.as_str() {
-            // The first site keeps its role, which gives it the domain itself.
-            if settings.role != SiteRole::First || self.role == SiteRole::Witness {
-                settings.role = self.role;
-            }
-            return Ok(());
+        // The cluster may already have registered the address of an interrupted join.
+        let has_joined = node_dir.join(CONFIG_FILE).exists();
+        if settings.stage == SetupStage::New && !has_joined {
+            let stored = toml::from_str(&self.token.serve_toml).ok();
+            let inherited = inherit::options(self.token.site.as_str(), stored);
+            *settings = SiteSettings { stage: SetupStage::New, ..inherited };
+            self.adapt_addresses(settings, args)?;
         }
-        if settings.stage != SetupStage::New
-            || settings.role == SiteRole::First && has_files(node_dir)
-        {
-            let is_member = Identity::load(&node_dir.join(IDENTITY_FILE))
-                .is_ok_and(|node| node.cluster() == self.token.cluster);
-            return match is_member && settings.site == self.token.site.as_str() {
-                true => Ok(()),
-                false => Err(failure(
-                    tr!("serve-join-occupied", site = settings.site),
-                    tr!("serve-data-remedy"),
-                )),
-            };
-        }
-        (settings.role, settings.site) = (self.role, self.token.site.to_string());
-        if args.listen.is_none() && args.address.is_none() {
-            let mut peers =
-                self.token.addresses.iter().flat_map(|address| address.to_socket_addrs()).flatten();
-            let unreachable = || {
-                failure(
-                    tr!("serve-join-no-route", addresses = self.token.addresses.join(", ")),
-                    tr!("serve-join-remedy"),
-                )
-            };
-            let own = peers.find_map(|peer| source_address(peer).ok()).ok_or_else(unreachable)?;
-            settings.listen = SocketAddr::new(own, NODE_PORT).to_string();
-        }
+        settings.role = self.role;
         Ok(())
     }
 
-    /// Rejects an existing node that the token's cluster has removed, as a restore does. Such nodes
-    /// would otherwise resume the old cluster beside the restored one.
-    pub async fn check_membership(&self, node_dir: &Path) -> Result<(), Failure> {
-        // A service keeps the option long after the join, and must start without a delay.
-        if self.token.expires_ms < SystemClock.now_ms() {
-            return Ok(());
-        }
-        let config = NodeConfig::load(&node_dir.join(CONFIG_FILE));
-        let identity = client::Identity::load(&node_dir.join(IDENTITY_FILE));
-        // The node itself reports damaged files.
-        let (Ok(NodeConfig { node, .. }), Ok(identity)) = (config, identity) else { return Ok(()) };
-        let probe = async {
-            let client = Client::new(&identity, &self.token.addresses, PROBE_TIMEOUT)?;
-            client.ask(GetClusterRequest::default()).await
+    fn adapt_addresses(
+        &self,
+        settings: &mut SiteSettings,
+        args: &ServeArgs,
+    ) -> Result<(), Failure> {
+        let addresses = &self.token.addresses;
+        let mut peers = addresses.iter().flat_map(|address| address.to_socket_addrs()).flatten();
+        let Some(own) = peers.find_map(|peer| source_address(peer).ok()) else {
+            let why = tr!("serve-join-no-route", addresses = addresses.join(", "));
+            return Err(failure(why, tr!("serve-join-remedy")));
         };
-        let removal = error_text!("access-node-removed", node).message;
-        match probe.await {
-            Err(ClientError::NotPermitted { message }) if message == removal => Err(failure(
-                tr!("serve-join-removed", node),
-                tr!("serve-join-removed-remedy", dir = node_dir.display()),
-            )),
-            _ => Ok(()),
-        }
+        // The site's name depends on `--domain`. The caller applies the options again, so they prevail.
+        *settings = settings.clone().with_args(args);
+        THIS_MACHINE.adopt(settings, own);
+        Ok(())
     }
 
     /// Joins the cluster, or fails with the cause that the child process reports.
-    pub async fn run(&self, dir: &mut SiteDirectory) -> Result<(), Failure> {
-        let settings = &dir.settings;
+    pub async fn run(&self, dir: &mut SiteDirectory, args: &ServeArgs) -> Result<(), Failure> {
+        let (settings, node_dir) = (&dir.settings, dir.node_dir());
+        let data = if self.has_old_node { rejoin::staging_dir(&node_dir) } else { dir.node_dir() };
         say(&tr!(
             "join-requesting",
             addresses = self.token.addresses.join(", "),
@@ -140,7 +158,7 @@ impl JoinRequest {
             let mut command = Daemon::for_current_exe()?.command("join");
             command
                 .args(["--token", "-", "--no-run", "--listen", &settings.listen, "--data"])
-                .arg(dir.node_dir());
+                .arg(&data);
             command.args(settings.address.iter().flat_map(|address| ["--address", address]));
             command.args(["--log", "warn", "--lang", Language::current().code()]);
             command.args(["--log-format", "json"]).stderr(Stdio::piped());
@@ -156,11 +174,22 @@ impl JoinRequest {
             return Err(error.into());
         }
         // An interrupted join also exits with 0.
-        if !status.success() || dir.node_dir().join(PENDING_FILE).exists() {
+        if !status.success() || data.join(PENDING_FILE).exists() {
             return Err(failure(tr!("serve-join-incomplete"), tr!("serve-join-remedy")));
         }
         dir.confirm_addresses();
+        rejoin::install(&node_dir)?;
+        let is_new_machine = dir.settings.stage == SetupStage::New;
+        if is_new_machine && self.role != SiteRole::Witness && self.has_own_options() {
+            inherit::gateway_config(dir, args).await?;
+        }
         dir.set_stage(SetupStage::Complete)
+    }
+
+    /// Returns whether the token's site has run before, on another machine.
+    fn has_own_options(&self) -> bool {
+        let stored = toml::from_str::<SiteSettings>(&self.token.serve_toml);
+        stored.is_ok_and(|stored| stored.site == self.token.site.as_str())
     }
 }
 
@@ -196,13 +225,4 @@ fn read_fatal_error(log: impl Read) -> Option<FatalError> {
         }
     }
     fatal
-}
-
-/// Returns this machine's address on the route to `peer`. Sends nothing.
-pub fn source_address(peer: SocketAddr) -> io::Result<IpAddr> {
-    let any: IpAddr =
-        if peer.is_ipv4() { Ipv4Addr::UNSPECIFIED.into() } else { Ipv6Addr::UNSPECIFIED.into() };
-    let socket = UdpSocket::bind((any, 0))?;
-    socket.connect(peer)?;
-    Ok(socket.local_addr()?.ip())
 }

@@ -1,39 +1,31 @@
-//! Stores the site's options in the cluster, so that every backup can rebuild the site.
+//! Stores the site's options in the cluster, for a replacement machine and for a restore.
 
 use std::time::Duration;
 
-use cli::{Failure, unusable_identity};
-use client::{Client, ClientError, Identity};
+use cli::Failure;
+use client::ClientError;
 use i18n::tr;
-use node::bootstrap::{CONFIG_FILE, IDENTITY_FILE};
+use node::bootstrap::CONFIG_FILE;
 use node::config::NodeConfig;
 use node::program::say;
 use proto::api::v1::{BackupSecret, SetSiteOptionsRequest};
 use tokio::time::sleep;
 
-use super::NODE_WAIT;
 use super::directory::{SiteDirectory, file_failure, read};
-use super::settings::{SetupStage, SiteSettings};
+use super::settings::{SetupStage, SiteRole, SiteSettings};
+use super::setup::NodeConnector;
 
 /// Shorter than the delay of the first backup after an upgrade is finalised.
 const RETRY_INTERVAL: Duration = Duration::from_secs(20);
 
 /// Returns a task that stores the current options. It waits for a quorum and for feature level 7.
-///
-/// `gateway` supplies the other nodes' addresses, since the local node may lack the CA key, which
-/// encrypts `gateway.toml`.
-pub fn store<'a>(dir: &SiteDirectory, gateway: &'a Identity) -> impl Future<Output = ()> + use<'a> {
-    let request = build_request(dir);
-    let (file, local) = (dir.node_dir().join(IDENTITY_FILE), dir.settings.node_address().clone());
+pub fn store(dir: &SiteDirectory) -> impl Future<Output = ()> + use<> {
+    let (request, connector) = (build_request(dir), NodeConnector::new(dir));
     let send = async move {
         let request = request?;
         loop {
             // The node may renew its certificate in the meantime.
-            let node = Identity::load(&file).map_err(|error| unusable_identity(&file, &error))?;
-            let mut addresses = vec![local.clone()];
-            addresses.extend(gateway.nodes().into_iter().filter(|address| *address != local));
-            match Client::new(&node, &addresses, NODE_WAIT)?.set_site_options(request.clone()).await
-            {
+            match connector.connect()?.client.set_site_options(request.clone()).await {
                 Ok(_) => return Ok(()),
                 Err(error) if is_temporary(&error) => sleep(RETRY_INTERVAL).await,
                 Err(error) => return Err(Failure::from(error)),
@@ -64,11 +56,13 @@ fn build_request(dir: &SiteDirectory) -> Result<SetSiteOptionsRequest, Failure> 
     let file = dir.node_dir().join(CONFIG_FILE);
     let config = NodeConfig::load(&file).map_err(|error| file_failure(&file, error))?;
     // The stage describes the directory, and would make every first start look like a change.
-    let settings = SiteSettings { stage: SetupStage::Complete, ..dir.settings.clone() };
+    let (stage, has_asterisk) = (SetupStage::Complete, asterisk_setup::is_set_up(dir.path()));
+    let settings = SiteSettings { stage, has_asterisk, ..dir.settings.clone() };
+    let gateway_toml = read(&dir.gateway_config())?.filter(|_| settings.role != SiteRole::Witness);
     Ok(SetSiteOptionsRequest {
         site: settings.site.clone(),
         profile: config.timing.profile().map(|profile| profile.keyword().to_owned()),
         serve_toml: toml::to_string(&settings).map_err(|error| file_failure(dir.path(), error))?,
-        gateway_toml: read(&dir.gateway_config())?.map(|value| BackupSecret { value }),
+        gateway_toml: gateway_toml.map(|value| BackupSecret { value }),
     })
 }

@@ -18,7 +18,7 @@ use tokio::time::{Instant, sleep};
 
 use super::directory::{NODE_LOCK_FILE, SiteDirectory, file_failure, in_use_failure};
 use super::settings::SetupStage;
-use super::{POLL_INTERVAL, failure};
+use super::{POLL_INTERVAL, failure, restart_remedy};
 
 /// How long the node of a killed `serve` may take to stop.
 const SHUTDOWN_WAIT: Duration = Duration::from_secs(60);
@@ -41,6 +41,7 @@ pub async fn wait_for_previous(dir: &Path) -> Result<File, Failure> {
 
 pub struct NodeProcess {
     child: Child,
+    site: String,
     child_signal: Signal,
     hangup: Signal,
 }
@@ -51,7 +52,12 @@ impl NodeProcess {
         let start = || {
             let (child_signal, hangup) =
                 (signal(SignalKind::child())?, signal(SignalKind::hangup())?);
-            Ok(Self { child: spawn(dir, run, lock)?, child_signal, hangup })
+            Ok(Self {
+                child: spawn(dir, run, lock)?,
+                site: dir.settings.site.clone(),
+                child_signal,
+                hangup,
+            })
         };
         start().map_err(system_failure)
     }
@@ -80,7 +86,9 @@ impl NodeProcess {
         match self.child.wait().map_err(system_failure)? {
             status if was_running && status.success() => Ok(()),
             status => {
-                Err(failure(tr!("serve-node-exited", status), tr!("serve-node-exited-remedy")))
+                let rejoin = tr!("serve-node-rejoin-remedy", site = self.site);
+                let remedy = format!("{}. {rejoin}", restart_remedy());
+                Err(failure(tr!("serve-node-exited", status), remedy))
             }
         }
     }

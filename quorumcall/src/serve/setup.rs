@@ -2,19 +2,19 @@
 //! administrator's invitation.
 
 use std::fmt::Display;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::time::Duration;
 use std::{env, slice};
 
 use acd::command::{Command, ConfigCommand, IdentityCommand};
 use acd::config::{EditableKind, Object};
 use acd::features::sign_in::gateway_principal;
-use acd::ids::SiteId;
+use acd::ids::{PrincipalId, SiteId};
 use acd::limits::INVITATION_FOR;
 use acd::time::LogTime;
 use centre_file::{CentreFile, Zone};
 use cli::{Failure, unusable_identity};
-use client::{Client, ClientError, Identity, Invitation, NewKey};
+use client::{Client, ClientError, Identity, Invitation, NewKey, Question};
 use gateway::{GatewayError, ServicesConfig, load_identity};
 use i18n::{localise_or_quote, tr};
 use node::environment::{SystemClock, WallClock};
@@ -26,7 +26,7 @@ use tokio::time::{Instant, sleep};
 
 use super::directory::SiteDirectory;
 use super::settings::{SetupStage, SiteSettings};
-use super::{POLL_INTERVAL, failure};
+use super::{POLL_INTERVAL, failure, restart_remedy};
 use crate::gateway::gateway_failure;
 
 const AUDIT_REASON: Option<&str> = Some("quorumcall serve");
@@ -46,7 +46,7 @@ pub async fn prepare(
         while !dir.node_dir().join(node::bootstrap::CONFIG_FILE).exists() {
             sleep(POLL_INTERVAL).await;
         }
-        let (_, client) = connect_as_admin(dir).await?;
+        let client = connect_as_admin(dir).await?;
         let zone = zone.cloned().or_else(machine_zone).unwrap_or_else(|| {
             say(tr!("serve-zone-unknown"));
             Zone::utc()
@@ -80,9 +80,7 @@ pub async fn wait_for_node(
     let nodes = loop {
         let error = match read_addresses(&client).await {
             Ok(nodes) if nodes.iter().any(|(_, listed)| listed == address) => break nodes,
-            Ok(_) => {
-                failure(tr!("serve-address-pending", address), tr!("serve-node-exited-remedy"))
-            }
+            Ok(_) => failure(tr!("serve-address-pending", address), restart_remedy()),
             // Even the administrator is rejected until the bootstrap has been committed.
             Err(error) => error.into(),
         };
@@ -104,11 +102,10 @@ async fn read_addresses(client: &Client) -> Result<Vec<(String, String)>, Client
     Ok(cli::connection::addresses(&status.cluster.unwrap_or_default()))
 }
 
-pub async fn connect_as_admin(dir: &SiteDirectory) -> Result<(Identity, Client), Failure> {
+pub async fn connect_as_admin(dir: &SiteDirectory) -> Result<Client, Failure> {
     let file = dir.admin_identity();
     let admin = Identity::load(&file).map_err(|error| unusable_identity(&file, &error))?;
-    let client = wait_for_node(dir, &admin, TIMEOUT).await?;
-    Ok((admin, client))
+    wait_for_node(dir, &admin, TIMEOUT).await
 }
 
 /// Returns the machine's time zone, if it has an IANA name.
@@ -141,23 +138,61 @@ fn first_configuration(settings: &SiteSettings, zone: &Zone) -> Result<Vec<Comma
     Ok(commands)
 }
 
+/// Connects with the node's own identity to the local node, and to the others in case it lacks the
+/// CA key.
+pub struct NodeConnector {
+    node_dir: PathBuf,
+    local: String,
+}
+
+pub struct NodeConnection {
+    pub client: Client,
+    identity: Identity,
+    addresses: Vec<String>,
+}
+
+impl NodeConnector {
+    pub fn new(dir: &SiteDirectory) -> Self {
+        Self { node_dir: dir.node_dir(), local: dir.settings.node_address().clone() }
+    }
+
+    pub fn connect(&self) -> Result<NodeConnection, Failure> {
+        let file = self.node_dir.join(node::bootstrap::IDENTITY_FILE);
+        let identity = Identity::load(&file).map_err(|error| unusable_identity(&file, &error))?;
+        // The owner's identity lists the current members, unless the node has only just joined.
+        let owner = Identity::load(&cli::connection::local_identity(&self.node_dir));
+        let others = owner.map(|owner| owner.nodes()).unwrap_or_else(|_| {
+            let joined = JoinedRecord::load(&self.node_dir.join(JOINED_FILE));
+            joined.into_iter().flat_map(|it| it.members).map(|(_, it)| it.address).collect()
+        });
+        let mut addresses = vec![self.local.clone()];
+        addresses.extend(others.into_iter().filter(|address| *address != self.local));
+        let client = Client::new(&identity, &addresses, super::NODE_WAIT)?;
+        Ok(NodeConnection { client, identity, addresses })
+    }
+}
+
+/// Sends a query with the identity of the site's node, which need not run.
+pub async fn ask_as_node<Q: Question + Clone>(
+    dir: &SiteDirectory,
+    query: Q,
+) -> Result<Q::Answer, Failure> {
+    let (connector, deadline) = (NodeConnector::new(dir), Instant::now() + TIMEOUT);
+    loop {
+        match connector.connect()?.client.ask(query.clone()).await {
+            // Nodes reject a member that they have not learnt of yet.
+            Err(ClientError::Unavailable { .. } | ClientError::NotPermitted { .. })
+                if Instant::now() < deadline =>
+            {
+                sleep(POLL_INTERVAL).await
+            }
+            result => return Ok(result?),
+        }
+    }
+}
+
 /// Requests the gateway's certificate with the node's identity, from any node that has the CA key.
 async fn issue_gateway_identity(dir: &SiteDirectory, file: &Path) -> Result<(), Failure> {
-    let node_file = dir.node_dir().join(node::bootstrap::IDENTITY_FILE);
-    let node = Identity::load(&node_file).map_err(|error| unusable_identity(&node_file, &error))?;
-    // Only a node that joined has this record.
-    let members = JoinedRecord::load(&dir.node_dir().join(JOINED_FILE))
-        .map(|it| it.raft_members())
-        .unwrap_or_default();
-    let mut addresses = vec![dir.settings.node_address().clone()];
-    addresses.extend(
-        members
-            .into_values()
-            .map(|member| member.address)
-            .filter(|it| it != dir.settings.node_address()),
-    );
-    let client = Client::new(&node, &addresses, super::NODE_WAIT)?;
-
     let principal = SiteId::new(&dir.settings.site)
         .and_then(|site| gateway_principal(&site))
         .map_err(invalid_settings)?;
@@ -166,19 +201,9 @@ async fn issue_gateway_identity(dir: &SiteDirectory, file: &Path) -> Result<(), 
         principal: principal.to_string(),
         signing_request: key.ask(None)?.signing_request,
     };
-    let deadline = Instant::now() + TIMEOUT;
-    let certificate = loop {
-        match client.ask(request.clone()).await {
-            // Nodes reject a member that they have not learnt of yet.
-            Err(ClientError::Unavailable { .. } | ClientError::NotPermitted { .. })
-                if Instant::now() < deadline =>
-            {
-                sleep(POLL_INTERVAL).await
-            }
-            result => break result?,
-        }
-    };
-    key.write(&certificate, &node, &addresses)?;
+    let certificate = ask_as_node(dir, request).await?;
+    let NodeConnection { identity, addresses, .. } = NodeConnector::new(dir).connect()?;
+    key.write(&certificate, &identity, &addresses)?;
     Ok(key.end()?)
 }
 
@@ -203,8 +228,8 @@ pub async fn invite_admin(dir: &mut SiteDirectory) -> Result<Option<Invitation>,
     if dir.settings.stage == SetupStage::Complete {
         return Ok(None);
     }
-    let (admin, client) = connect_as_admin(dir).await?;
-    let principal = admin.principal.clone();
+    let client = connect_as_admin(dir).await?;
+    let principal = PrincipalId::new(&dir.settings.admin).map_err(invalid_settings)?;
     let query = api::ListIdentitiesRequest {
         linearizable: true,
         principal: Some(principal.to_string()),

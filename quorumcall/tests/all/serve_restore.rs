@@ -89,15 +89,13 @@ fn site_is_rebuilt_once_from_its_backup_and_key() {
 }
 
 #[test]
-fn old_site_joins_the_restored_cluster_only_with_an_emptied_node() {
+fn old_site_rejoins_the_restored_cluster_with_one_command() {
     let _turn = ClusterPermit::acquire_loaded();
     let (first, second) = (ServedSite::new(), ServedSite::new());
-    let new_token = || {
-        let command = first.run("cluster join-token --serve --site lviv");
-        command.split_whitespace().last().unwrap().to_owned()
-    };
+    let new_token = |line| first.run(line).split_whitespace().last().unwrap().to_owned();
     let process = first.start(&first.ports());
-    let joined = second.start(&[&["--join", new_token().as_str()][..], &second.ports()].concat());
+    let token = new_token("cluster join-token --serve --site lviv");
+    let joined = second.start(&[&["--join", token.as_str()][..], &second.ports()].concat());
     fs::write(first.home.path().join("key"), first.run("snapshot key")).unwrap();
     first.run("snapshot now");
     joined.stop();
@@ -105,14 +103,7 @@ fn old_site_joins_the_restored_cluster_only_with_an_emptied_node() {
     let source = first.path("").display().to_string();
     let _restored = first.start(&["--restore", &source, "--passphrase-file", "key"]);
 
-    let token = new_token();
-    assert_fails(&second, &["--join", &token], "has removed", 3);
-    for entry in fs::read_dir(second.path("node")).unwrap() {
-        let path = entry.unwrap().path();
-        if !path.ends_with("backups") {
-            fs::remove_dir_all(&path).or_else(|_| fs::remove_file(&path)).unwrap();
-        }
-    }
-    let joined = second.start(&["--join", &token]);
+    let joined = second.start(&["--join", &new_token("site replace lviv")]);
+    assert!(joined.log().contains("before-recovery-"));
     assert!(joined.log().contains(&second.web), "the site keeps its options");
 }

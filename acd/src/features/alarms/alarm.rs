@@ -20,6 +20,13 @@ pub const DISK_FREE_PERCENT_MIN: u64 = 10;
 #[doc(alias = "CERTIFICATE_VALIDITY_MIN")]
 pub const CERTIFICATE_LEFT_MIN: Millis = Millis::days(25);
 
+/// Scales `margin`, a remaining validity chosen for 90-day certificates, to a shorter `lifetime`.
+pub fn scale_to_lifetime(margin: Millis, lifetime: Millis) -> Millis {
+    let full = Millis::days(90).0;
+    let scaled = u128::from(margin.0) * u128::from(lifetime.0.min(full)) / u128::from(full);
+    Millis(u64::try_from(scaled).unwrap_or(margin.0))
+}
+
 /// An active alarm.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Alarm {
@@ -147,8 +154,12 @@ texts! {
     off_site_list_stale() = "a restore from the off-site backup would undo recent erasures, objections or revocations";
     /// Alarm text for a centre that would not survive the loss of one machine.
     backup_one_machine() = "all backups are on one machine";
-    /// Alarm text for a cluster whose CA key is kept offline, so that it has no recovery key.
-    backup_no_key() = "no backups are taken because no node has the CA key";
+    /// Alarm text for a node without the scratch space for its restore check.
+    backup_check_skipped(node, site) = "node {node} at {site} lacks the space to test-restore its backup";
+    /// Alarm text for an uploader without the scratch space for the off-site restore check.
+    off_site_check_skipped() = "the uploading node lacks the space to test-restore the off-site backup";
+    /// Alarm text for a former destination whose list or expiry fails.
+    backup_former_failed() = "erasures, objections and revocations do not reach a former off-site destination";
     /// Alarm text for overdue restore checks.
     backup_unchecked() = "no backup has been test-restored for over a week";
     /// Alarm text for a recovery key that may exist only inside the cluster.
@@ -159,6 +170,8 @@ texts! {
     retention_resumes(date) = "the restored retention periods will delete recordings from {date}";
     /// Alarm text for a running node that a recovery or restore left behind.
     old_node(node, at) = "node {node} of the old cluster is running at {at}: stop it to prevent split brain";
+    /// Alarm text for a site that has lost all its nodes, as in a recovery or restore.
+    site_without_nodes(site) = "site {site} has no node: replace its machine, or remove the site";
     /// Alarm text for a scheduled drill that failed.
     drill_failed(drill, site) = "scheduled drill {drill} at site {site} failed";
     /// Alarm text for a recovered site that is waiting for an operator to return it to service.
@@ -177,6 +190,8 @@ texts! {
     recordings_last_copy(node, site) = "the removal of node {node} at {site} waits, because it may have the last copy of recordings";
     /// Alarm text for recordings that cannot be copied to or from the off-site destination.
     recordings_backup_failed(node, site) = "node {node} at {site} cannot back up or restore recordings off-site";
+    /// Alarm text for a node that cannot bind the socket through which sshd logs users in.
+    ssh_unavailable(node, site) = "node {node} at {site} cannot accept SSH log-ins";
     /// Alarm text for a node whose disk is nearly full.
     disk_full(node, site, percent) = "the disk of node {node} at {site} is over {percent} % full";
     /// Alarm text for a node whose disk was rolled back and lacks log entries that the node had
@@ -204,6 +219,8 @@ texts! {
     certificate_expired(principal, date) = "the certificate of {principal} expired on {date}";
     /// Alarm text for a gateway's HTTPS certificate that expires soon.
     https_certificate_expires(principal, date) = "the HTTPS certificate of {principal} expires on {date}";
+    /// Alarm text for a host name that the CA does not certify.
+    https_name_failing(site, name) = "the gateway at site {site} cannot obtain an HTTPS certificate for {name}";
     /// Alarm text for a gateway's expired HTTPS certificate.
     https_certificate_expired(principal, date) = "the HTTPS certificate of {principal} expired on {date}";
     /// Alarm text for an API key that expires soon.
@@ -245,6 +262,8 @@ texts! {
     pbx_failing(site, why) = "the PBX at site {site} is failing: {why}";
     /// Alarm text for a trunk whose outbound calls fail.
     trunk_failing(trunk, site, why) = "trunk {trunk} at site {site} is failing: {why}";
+    /// Alarm text for a PBX that cannot call the PBX of the site `peer`.
+    site_trunk_failing(site, peer, why) = "calls from site {site} to site {peer} are failing: {why}";
     /// Alarm text for a mailbox or bot that cannot be read.
     inbox_receive_failing(inbox, why) = "inbox {inbox} cannot receive messages: {why}";
     /// Alarm text for an inbox whose replies cannot be delivered.
@@ -301,6 +320,9 @@ texts! {
     /// Alarm text for a webhook whose receiver was down for so long that undelivered events
     /// expired.
     webhook_missed(webhook) = "webhook {webhook} missed events that expired before they could be delivered";
+    /// Alarm text for a queue that has waiting contacts, and ready agents who cannot get offers.
+    queue_blocked(queue) = "queue {queue} has waiting contacts, but its ready agents cannot get offers: \
+        see why with `quorumcall agent list --queue {queue}`";
     /// Alarm text for a queue that has waiting contacts but no agent on duty.
     queue_unserved(queue) = "queue {queue} has waiting contacts but no agents on duty: set agents to ready or move \
          agents to it";

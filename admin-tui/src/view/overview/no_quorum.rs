@@ -58,14 +58,15 @@ fn remedies(dashboard: &Dashboard) -> [Remedy; 4] {
         is_last_resort: false,
     };
     let check = format!("quorumcall cluster status --endpoint {address}");
-    let recover = "quorumcall node recover --data /var/lib/quorumcall";
+    let installation = i18n::Installation::current();
+    let (restart, recover) = (installation.start_command(), installation.recover_command());
     [
         remedy(
             tr!("console-remedy-check").into(),
             tr!("console-remedy-check-detail", site),
             &check,
         ),
-        remedy(start, tr!("console-remedy-start-detail").into(), "systemctl start quorumcall-node"),
+        remedy(start, tr!("console-remedy-start-detail").into(), &restart),
         remedy(
             tr!("console-remedy-repair", site),
             tr!("console-remedy-repair-detail").into(),
@@ -76,7 +77,7 @@ fn remedies(dashboard: &Dashboard) -> [Remedy; 4] {
             ..remedy(
                 tr!("console-remedy-recover").into(),
                 tr!("console-remedy-recover-detail").into(),
-                recover,
+                &recover,
             )
         },
     ]

@@ -56,6 +56,7 @@ pub(super) async fn administer(
 unary_calls! {
     AutomaticBackupsClient since AUTOMATIC_BACKUPS;
     read_fresh get_status(api::GetBackupStatusRequest, 0) -> api::BackupStatus;
+    read get_site_options(api::GetSiteOptionsRequest, 0) -> api::GetSiteOptionsResponse;
 }
 
 impl Fresh for api::BackupStatus {
@@ -68,8 +69,15 @@ impl Question for api::TestBackupDestinationRequest {
     type Answer = api::TestBackupDestinationResponse;
 
     boxed_put!(|query: api::TestBackupDestinationRequest, client, owner| {
+        // The test is audited, once for all retries.
+        let request = match query.request {
+            Some(request) => request,
+            None => client.new_request().await,
+        };
+        let request = if owner.is_some() { request } else { client.attach_elevation(request) };
+        let query = api::TestBackupDestinationRequest { request: Some(request) };
         let call = |channel: Channel| {
-            let request = on_behalf_of(owner, query);
+            let request = on_behalf_of(owner, query.clone());
             async move { AutomaticBackupsClient::new(channel).test_destination(request).await }
         };
         // `FAILED_PRECONDITION` describes the destination here, not the feature level.
@@ -140,7 +148,7 @@ impl Client {
     ///
     /// # Errors
     ///
-    /// Fails if the node does not respond or lacks the CA key, or if the secret is malformed.
+    /// Fails if the node does not respond or lacks the recovery key, or if the secret is malformed.
     pub async fn set_backup_secret_at(
         channel: Channel,
         owner: Option<&Bearer>,

@@ -24,6 +24,7 @@ mod profile;
 mod removal;
 mod running;
 mod send;
+mod site_removal;
 mod validation;
 mod web_changes;
 
@@ -40,4 +41,5 @@ pub use self::profile::CentreProfile;
 pub use self::removal::Removal;
 pub use self::running::{Entry, ReadError, RunningConfig, VersionedObject};
 pub use self::send::{Outcome, RETRIES_MAX, is_stale, send};
+pub use self::site_removal::{RemovalInputs, RemovalObstacle, RemovalProgress, SiteRemoval};
 pub use self::web_changes::{UndoneChange, WebChanges};

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use centre_file::reconcile::{Cluster, RunningConfig};
-use i18n::tr;
+use i18n::{Installation, tr};
 use proto::api::v1 as api;
 
 use super::{ClusterConnection, configuration_failure};
@@ -61,6 +61,9 @@ pub(crate) fn diagnose(failure: Failure, options: &Options) -> Failure {
     if failure.code != ErrorCode::Unavailable || !lacks_quorum() {
         return failure;
     }
-    let (what, remedy) = (tr!("client-needs-quorum"), tr!("client-needs-quorum-remedy"));
-    Failure { what: what.into(), remedy: remedy.into(), ..failure }
+    let remedy = match Installation::current() {
+        Installation::Separate => tr!("client-needs-quorum-remedy").to_owned(),
+        site => tr!("client-needs-quorum-remedy-serve", command = site.recover_command()),
+    };
+    Failure { what: tr!("client-needs-quorum").into(), remedy, ..failure }
 }

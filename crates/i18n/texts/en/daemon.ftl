@@ -174,3 +174,5 @@ timing-heartbeat-too-short-remedy = set it to at least { $ms }, or use a profile
 timing-out-of-bounds = timing values must be between 1 and { $max } ms
 init-address-local-warning = warning: other machines cannot reach the advertised address { $address }
 init-web-app = the web app needs a gateway (docs/pages.md); `quorumcall serve` runs a node and a gateway together
+recover-start-site-hint = start the site: { $command }
+recover-replace-sites = bring back each other site, or drop it with `quorumcall site remove SITE`. These commands print the one to run on its old or new machine:

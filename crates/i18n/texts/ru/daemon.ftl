@@ -171,3 +171,5 @@ timing-heartbeat-too-short-remedy = задайте не меньше { $ms } и�
 timing-out-of-bounds = время может быть от 1 до { $max } мс
 init-address-local-warning = внимание: объявленный адрес { $address } недоступен с других машин
 init-web-app = веб-приложению нужен шлюз (docs/pages.md); `quorumcall serve` запускает узел и шлюз вместе
+recover-start-site-hint = запустите площадку: { $command }
+recover-replace-sites = верните каждую из остальных площадок или удалите её через `quorumcall site remove SITE`. Эти команды печатают команду для её старой или новой машины:

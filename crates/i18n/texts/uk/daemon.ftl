@@ -171,3 +171,5 @@ timing-heartbeat-too-short-remedy = задайте щонайменше { $ms } 
 timing-out-of-bounds = час може бути від 1 до { $max } мс
 init-address-local-warning = увага: оголошена адреса { $address } недоступна з інших машин
 init-web-app = вебзастосунку потрібен шлюз (docs/pages.md); `quorumcall serve` запускає вузол і шлюз разом
+recover-start-site-hint = запустіть майданчик: { $command }
+recover-replace-sites = поверніть кожен інший майданчик або видаліть його через `quorumcall site remove SITE`. Ці команди друкують команду для його старої або нової машини:

@@ -23,7 +23,7 @@ impl MatrixInputs<'_> {
         for row in self.board.site_rows() {
             add(&(row.site.id(), row.site.state, row.site.options.island));
         }
-        add(&(self.topology, self.gateways));
+        add(&(self.topology, self.gateways, self.resources));
         let mut nodes_by_site = BTreeMap::<_, Vec<_>>::new();
         for member in self.topology.members_up() {
             add(&(self.last_copies)(&[member.node]));

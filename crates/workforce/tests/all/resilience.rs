@@ -57,6 +57,7 @@ pub struct Centre {
     pub day: Scenario,
     pub topology: Topology,
     pub gateways: Vec<GatewayHealth>,
+    pub resources: Vec<(SiteId, api::GatewayResource)>,
     pub peak: Option<Peak>,
     pub predicts: bool,
 }
@@ -69,6 +70,7 @@ impl Centre {
             day,
             topology: topology(&SITES[..3]),
             gateways: Vec::new(),
+            resources: Vec::new(),
             peak: None,
             predicts: false,
         }
@@ -94,6 +96,7 @@ impl Centre {
             peak: self.peak.as_ref(),
             topology: &self.topology,
             gateways: &self.gateways,
+            resources: &self.resources,
             ivr_callers: &[],
             last_copies: &|lost| api::LastCopies {
                 recordings: Some(lost.contains(&9)),
@@ -264,6 +267,29 @@ fn channel_stops_unless_another_working_gateway_has_it() {
     assert_eq!(centre.weaknesses(Failure::Site(site("kyiv"))), []);
     centre.gateways[2].silent_since = Some(LogTime(1));
     assert_eq!(centre.weaknesses(Failure::Site(site("kyiv"))).len(), 2);
+}
+
+#[test]
+fn name_file_or_setting_of_one_site_is_a_weakness() {
+    use api::gateway_resource::Kind::{File, Name, Setting, SshLogin};
+    let resources =
+        [(Name, "desk.example"), (File, "http.key"), (Setting, "numbers"), (SshLogin, "")];
+    let at = |name| {
+        resources.map(|(kind, it)| {
+            (site(name), api::GatewayResource { kind: kind.into(), name: it.into() })
+        })
+    };
+    let mut centre = Centre::idle();
+    centre.add_gateway("kyiv", &[]);
+    centre.resources.extend(at("kyiv"));
+    let kinds = [Kind::Name, Kind::File, Kind::Setting, Kind::SshLogin].into_iter().zip(resources);
+    let all: Vec<_> =
+        kinds.map(|(kind, (_, name))| expected(kind, name, Remedy::Duplicate, "lviv")).collect();
+    assert_eq!(centre.weaknesses(Failure::Site(site("kyiv"))), all);
+    assert_eq!(centre.weaknesses(Failure::Gateway(site("kyiv"))), all[..3]);
+    assert_eq!(centre.weaknesses(Failure::Node(1, site("kyiv"))), []);
+    centre.resources.extend(at("odesa"));
+    assert_eq!(centre.weaknesses(Failure::Site(site("kyiv"))), []);
 }
 
 #[test]

@@ -1,4 +1,5 @@
-//! Alarms for the work and retention that a restore holds, and for nodes of the previous epoch.
+//! Alarms for the work and retention that a restore holds, and for the nodes and sites that a
+//! recovery or restore leaves behind.
 //!
 //! Old nodes may not know the address of any current node, so the current nodes probe for them.
 
@@ -6,9 +7,9 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
-use acd::ids::AlarmId;
+use acd::ids::{AlarmId, SiteId};
 use acd::time::{LogTime, Millis};
-use acd::{Centre, alarm};
+use acd::{Centre, alarm, level};
 use futures::future::join_all;
 use openraft_rt::AsyncRuntime;
 use proto::peer::v1::MembersRequest;
@@ -50,7 +51,11 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
             held.into_iter().chain(old).chain(retention).filter_map(|(id, text, is_critical)| {
                 Some((AlarmId::new(id).ok()?, WantedAlarm::new(text, is_critical)?))
             });
-        alarms.collect()
+        let empty = sites_without_nodes(centre).filter_map(|site| {
+            let id = AlarmId::new(&format!("site-without-nodes:{site}")).ok()?;
+            Some((id, WantedAlarm::new(alarm::site_without_nodes(site), false)?))
+        });
+        alarms.chain(empty).collect()
     }
 
     /// Starts the probes. Followers probe too, so that the alarm survives a leader change.
@@ -91,6 +96,17 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
         let is_ca_replaced = self.state.view().centre().is_ca_replaced();
         is_from_old_node(&response.err()?, is_ca_replaced).then_some((node, member))
     }
+}
+
+/// Returns the sites that have had a node, and have none. Other sites may need none.
+fn sites_without_nodes(centre: &Centre) -> impl Iterator<Item = &SiteId> {
+    centre.tables().sites().map(|site| site.id()).filter(|site| {
+        let has_had_node = centre.site_launch_options(site).is_some()
+            || centre.old_nodes().iter().any(|old| old.site == site.as_str());
+        centre.version() >= level::AUTOMATIC_BACKUPS
+            && has_had_node
+            && centre.nodes().all(|(_, at)| at != *site)
+    })
 }
 
 /// Returns the alarm text while a centre that records calls nears the end of suspended retention.

@@ -4,6 +4,7 @@ use std::process::ExitCode;
 
 use i18n::{Language, format_date, localise_or_quote, localise_received, localise_static, tr};
 
+use crate::dir::node_dir_of;
 use crate::environment::{SystemClock, WallClock};
 use crate::program::arguments::{CheckArguments, OutputFormat};
 use crate::program::exit_codes::REJECTED;
@@ -29,7 +30,8 @@ fn try_check(arguments: &CheckArguments) -> Result<DirReport, Failure> {
         // JSON is read by scripts and by `recover` on another surviving node.
         OutputFormat::Json => Language::English,
     };
-    let report = language.scope(|| inspect_dir(&arguments.data, SystemClock.now_ms()))?.report;
+    let data = node_dir_of(&arguments.data);
+    let report = language.scope(|| inspect_dir(&data, SystemClock.now_ms()))?.report;
     match arguments.output {
         OutputFormat::Table => say(text(&report).trim_end()),
         // Cannot fail: the report contains only numbers and strings.

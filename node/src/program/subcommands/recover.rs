@@ -1,16 +1,21 @@
-//! `quorumcall node recover`.
+//! `quorumcall node recover`, and the steps that `quorumcall serve --recover` shares with it.
 
-use std::path::Path;
+use std::collections::BTreeSet;
+use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
-use i18n::{localise_received, tr};
+use acd::text::Label;
+use i18n::{Installation, localise_received, tr};
 use rand::RngExt;
+use storage::DiskIdentity;
 
 use super::check::{format_position, format_time};
 use super::owner::check_owner;
 use super::run::build_runtime;
 use crate::bootstrap;
-use crate::environment::{SystemClock, WallClock};
+use crate::config::NodeConfig;
+use crate::dir::node_dir_of;
+use crate::environment::{RealDisk, SystemClock, WallClock};
 use crate::program::arguments::RecoverArguments;
 use crate::program::failure::Failure;
 use crate::program::output::{command, detail, say};
@@ -29,67 +34,137 @@ pub fn recover(arguments: &RecoverArguments) -> ExitCode {
 
 fn try_recover(arguments: &RecoverArguments) -> Result<(), Failure> {
     let RecoverArguments { data, survivor, yes, reason } = arguments;
+    let data = &node_dir_of(data);
     check_owner(data)?;
-    let now_ms = SystemClock.now_ms();
-    if let Some(left) = unfinished_recovery_dir(data) {
-        if !yes {
-            return Err(RecoveryError::Unfinished { folder: left }.into());
-        }
-        say(tr!("recover-resuming"));
-        let done = recovery::finish(&left)?;
-        print_recovered(data, &done);
-        return Ok(());
+    if let Some(folder) = unfinished_recovery_dir(data).filter(|_| !yes) {
+        return Err(RecoveryError::Unfinished { folder }.into());
     }
-    let survey = inspect_dir(data, now_ms)?;
-    let others: Vec<DirReport> =
-        survivor.iter().map(|path| load_report(path, now_ms)).collect::<Result<_, _>>()?;
-    let plan = RecoveryPlan::build(&survey, &others)?;
-    print!("{}", format_plan(&plan, &survey));
-    let (true, Some(reason)) = (yes, reason) else {
-        say("");
-        say(tr!("recover-dry-run"));
-        return Ok(());
-    };
-    // State exists, so it alone determines whether bootstrap completed.
-    bootstrap::mark_complete(data).map_err(|error| Failure::system(&error))?;
-    let mut rng = rand::rng();
-    // Set the top bit, because a cluster's first epoch is a small number.
-    let chance = (rng.random(), rng.random::<u64>() | 1 << 63);
-    let done = build_runtime(None)?.block_on(recovery::recover(
-        survey,
-        &plan,
-        reason.clone(),
-        chance,
-        &now_ms.to_string(),
-    ))?;
-    print_recovered(data, &done);
+    if !finish_recovery(data, true)? {
+        let planned = PlannedRecovery::new(data, survivor)?;
+        print!("{}", planned.text());
+        let (true, Some(reason)) = (yes, reason) else {
+            say("");
+            say(tr!("recover-dry-run"));
+            return Ok(());
+        };
+        planned.execute(reason.clone(), true)?;
+    }
     Ok(())
 }
 
-/// Returns the node's data directory if it holds an unfinished recovery.
-fn unfinished_recovery_dir(dir: &Path) -> Option<std::path::PathBuf> {
-    let config = crate::config::NodeConfig::load(&dir.join(bootstrap::CONFIG_FILE));
-    let data = config.map_or_else(|_| dir.to_owned(), |config| config.data);
-    recovery::is_unfinished(&data).then_some(data)
+/// A recovery that awaits confirmation. No node can start on its directory meanwhile.
+pub struct PlannedRecovery {
+    data: PathBuf,
+    inspection: DirInspection,
+    pub plan: RecoveryPlan,
 }
 
-fn print_recovered(data: &Path, done: &recovery::Recovered) {
-    let (data, aside) = (data.display(), done.replaced_dir.display());
+impl PlannedRecovery {
+    /// Plans the recovery from the node in `data`. Blocks.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the node runs or is damaged, or if one of the `survivors` is ahead of it.
+    pub fn new(data: &Path, survivors: &[PathBuf]) -> Result<Self, Failure> {
+        let now_ms = SystemClock.now_ms();
+        let inspection = inspect_dir(data, now_ms)?;
+        let others: Vec<DirReport> =
+            survivors.iter().map(|path| load_report(path, now_ms)).collect::<Result<_, _>>()?;
+        let plan = RecoveryPlan::build(&inspection, &others)?;
+        Ok(Self { data: data.to_owned(), inspection, plan })
+    }
+
+    /// Describes the plan in the user's language.
+    pub fn text(&self) -> String {
+        format_plan(&self.plan, &self.inspection)
+    }
+
+    /// Recovers the cluster, and prints the remaining steps, which include the node's start if it
+    /// `needs_start`. Blocks, outside any runtime.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the directory cannot be written.
+    pub fn execute(self, reason: Label, needs_start: bool) -> Result<(), Failure> {
+        let Self { data, inspection, plan } = self;
+        // State exists, so it alone determines whether bootstrap completed.
+        bootstrap::mark_complete(&data).map_err(|error| Failure::system(&error))?;
+        let mut rng = rand::rng();
+        // Set the top bit, because a cluster's first epoch is a small number.
+        let random_ids = (rng.random(), rng.random::<u64>() | 1 << 63);
+        let suffix = SystemClock.now_ms().to_string();
+        let recovery = recovery::recover(inspection, &plan, reason, random_ids, &suffix);
+        let done = build_runtime(None)?.block_on(recovery)?;
+        let sites = plan.dropped.iter().map(|member| member.site.as_str());
+        let lost_sites = sites.filter(|site| *site != plan.site).collect();
+        print_recovered(&data, &done, &lost_sites, needs_start);
+        Ok(())
+    }
+}
+
+/// Returns the code that confirms a recovery of the node in `data`, unless its marker is unreadable.
+///
+/// A recovery changes the code, so a confirmation that stays in a service's options works only once.
+pub fn recovery_code(data: &Path) -> Option<String> {
+    let marker = DiskIdentity::open(&RealDisk::new(storage_dir(data))).ok()?;
+    Some(format!("{:08x}", marker.incarnation >> 96))
+}
+
+/// Completes an interrupted recovery of the node in `data`. Returns whether there was one.
+///
+/// # Errors
+///
+/// Fails if the directory cannot be written.
+pub fn finish_recovery(data: &Path, needs_start: bool) -> Result<bool, Failure> {
+    let Some(dir) = unfinished_recovery_dir(data) else { return Ok(false) };
+    say(tr!("recover-resuming"));
+    print_recovered(data, &recovery::finish(&dir)?, &BTreeSet::from(["SITE"]), needs_start);
+    Ok(true)
+}
+
+/// Returns the directory of the log and the snapshots, which `node.toml` may place elsewhere.
+fn storage_dir(dir: &Path) -> PathBuf {
+    let config = NodeConfig::load(&dir.join(bootstrap::CONFIG_FILE));
+    config.map_or_else(|_| dir.to_owned(), |config| config.data)
+}
+
+/// Returns the node's data directory if it holds an unfinished recovery.
+fn unfinished_recovery_dir(dir: &Path) -> Option<PathBuf> {
+    Some(storage_dir(dir)).filter(|data| recovery::is_unfinished(data))
+}
+
+fn print_recovered(
+    data: &Path,
+    done: &recovery::Recovered,
+    lost_sites: &BTreeSet<&str>,
+    needs_start: bool,
+) {
+    let installation = Installation::of(data);
     say("");
-    say(&tr!("recover-succeeded", aside));
-    detail(&tr!("recover-start-hint", data));
+    say(&tr!("recover-succeeded", aside = done.replaced_dir.display()));
+    if needs_start {
+        detail(&match installation.is_serve() {
+            true => tr!("recover-start-site-hint", command = installation.start_command()),
+            false => tr!("recover-start-hint", data = data.display()),
+        });
+    }
     detail(tr!("recover-revocations-lost"));
     command(tr!("recover-revoke-again"));
-    detail(tr!("recover-rejoin-others"));
-    command("quorumcall cluster join-token --site SITE --role voter");
-    command("quorumcall-node join --token TOKEN --listen HOST:PORT --data DIR");
+    if installation.is_serve() {
+        detail(tr!("recover-replace-sites"));
+        lost_sites.iter().for_each(|site| command(&format!("quorumcall site replace {site}")));
+    } else {
+        detail(tr!("recover-rejoin-others"));
+        command("quorumcall cluster join-token --site SITE --role voter");
+        command("quorumcall-node join --token TOKEN --listen HOST:PORT --data DIR");
+    }
 }
 
 /// Returns the report for another surviving node, from its directory or a report file.
 fn load_report(path: &Path, now_ms: u64) -> Result<DirReport, Failure> {
     let failed = |what: String| RecoveryError::MalformedReport { path: path.to_owned(), what };
     let report: DirReport = if path.is_dir() {
-        inspect_dir(path, now_ms)?.report
+        inspect_dir(&node_dir_of(path), now_ms)?.report
     } else {
         let text = proto::files::open(path)
             .and_then(|file| proto::text_file::read_from(file, REPORT_BYTES_MAX))

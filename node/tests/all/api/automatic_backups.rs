@@ -105,6 +105,12 @@ async fn site_options_come_only_from_the_site() {
     let sealed = stored.unwrap().sealed_gateway_toml.unwrap();
     let opened = authority(&cluster).sealing_key().open(&sealed, &gateway_toml_scope("kyiv"));
     assert_eq!(opened.as_deref(), Some(SECRET));
+
+    // Only the site's own voters may read the file.
+    let query = api::GetSiteOptionsRequest { site: "kyiv".into() };
+    denied(gateway.get_site_options(query.clone())).await;
+    let for_admin = service(&cluster, 1, ADMIN).get_site_options(query).await.unwrap();
+    assert_eq!(for_admin.into_inner().gateway_toml, None);
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

@@ -83,7 +83,7 @@ pub fn token_text(cluster: ClusterId, ca: &[u8], number: u8, address: &str, site
         addresses: vec![address.to_owned()],
         site: site.into(),
         role: StoredRole::Voter.into(),
-        expires_ms: 0,
+        ..Default::default()
     };
     let mut bytes = token.encode_to_vec();
     let check = sha256(&[&bytes]);

@@ -6,23 +6,20 @@
 //! node/before-recovery-…/   the old node's files, which the new node deletes like a recovery's
 //! ```
 //!
-//! The old node's backups, islands and recordings stay in place. Files move only within `node`,
-//! which may be a mount point.
+//! The old node's backups, islands and recordings stay in place.
 
-use std::fs::{self, File};
-use std::io::{self, ErrorKind};
+use std::fs;
+use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 
 use cli::Failure;
-use jiff::Timestamp;
-use node::backup::KEPT_ENTRIES;
 use node::bootstrap::CONFIG_FILE;
 use node::config::NodeConfig;
 use node::dir::SITE_NODE;
-use node::recovery::REPLACED_DIR_PREFIX;
 use serde::{Deserialize, Serialize};
 
 use crate::serve::directory::{NODE_LOCK_FILE, file_failure, read, write};
+use crate::serve::set_aside::{move_entries, new_dir_name, set_aside, sync};
 
 const RECORD_FILE: &str = "restored.toml";
 const STAGING_DIR: &str = "restore.new";
@@ -56,7 +53,6 @@ pub struct RestoreRecord {
 pub struct MissingSite {
     pub id: String,
     pub is_witness: bool,
-    pub domain: Option<String>,
 }
 
 impl RestoreRecord {
@@ -81,7 +77,7 @@ pub(super) fn commit(
     source: PathBuf,
     missing_sites: Vec<MissingSite>,
 ) -> Result<RestoreRecord, Failure> {
-    let replaced_dir = format!("{REPLACED_DIR_PREFIX}{}", Timestamp::now().as_millisecond());
+    let replaced_dir = new_dir_name();
     let mut record =
         RestoreRecord { source, stage: RestoreStage::Staged, replaced_dir, missing_sites };
     let node_dir = dir.join(SITE_NODE);
@@ -124,20 +120,10 @@ fn finish(dir: &Path, record: &mut RestoreRecord) -> Result<(), Failure> {
     let (node_dir, staging) = (dir.join(SITE_NODE), staging_dir(dir));
     let failed = |error| file_failure(&node_dir, error);
     if record.stage == RestoreStage::Staged {
-        // The new configuration has the old one's directories, as absolute paths.
         let file = staging.join(CONFIG_FILE);
         let config = NodeConfig::load(&file).map_err(|error| file_failure(&file, error))?;
-        let is_kept = |path: &Path| {
-            let name = path.file_name().unwrap_or_default().to_string_lossy();
-            KEPT_ENTRIES.iter().chain(&[STAGING_DIR, "lost+found"]).any(|kept| name == *kept)
-                || name.starts_with(REPLACED_DIR_PREFIX)
-                || config
-                    .recordings_dir
-                    .iter()
-                    .chain(&config.backups_dir)
-                    .any(|it| it.starts_with(path))
-        };
-        move_entries(&node_dir, &node_dir.join(&record.replaced_dir), is_kept).map_err(failed)?;
+        let aside = node_dir.join(&record.replaced_dir);
+        set_aside(&node_dir, &aside, &staging, &config).map_err(failed)?;
         record.advance(dir, RestoreStage::Cleared)?;
     }
     if record.stage == RestoreStage::Cleared {
@@ -146,22 +132,6 @@ fn finish(dir: &Path, record: &mut RestoreRecord) -> Result<(), Failure> {
         fs::remove_dir(&staging).map_err(failed)?;
     }
     Ok(())
-}
-
-/// Durably moves the entries of `from` that are not kept. Creates `to` only if there are any.
-fn move_entries(from: &Path, to: &Path, is_kept: impl Fn(&Path) -> bool) -> io::Result<()> {
-    for entry in fs::read_dir(from)?.collect::<io::Result<Vec<_>>>()? {
-        if !is_kept(&entry.path()) {
-            node::dir::create_private(to)?;
-            fs::rename(entry.path(), to.join(entry.file_name()))?;
-            sync(to)?;
-        }
-    }
-    sync(from)
-}
-
-fn sync(dir: &Path) -> io::Result<()> {
-    File::open(dir)?.sync_all()
 }
 
 #[cfg(test)]

@@ -7,29 +7,27 @@ mod install;
 mod report;
 
 use std::path::{Path, PathBuf};
-use std::thread;
 use std::time::Duration;
 
 use acd::ids::{PrincipalId, SiteId};
 use cli::{ErrorCode, Failure};
 use client::{Client, Identity};
-use i18n::{OnSignal, localise_or_quote, localise_received, tr};
+use i18n::{OnSignal, tr};
 use node::backup::{BackupError, BackupFacts, NewNode, RestoreRequest, Restored, SiteFacts};
 use node::bootstrap::{CONFIG_FILE, IDENTITY_FILE, OPERATOR_FILE};
 use node::config::NodeConfig;
 use node::dir::SITE_NODE;
-use node::explain::{Explain, Explanation};
+use node::explain::Explain;
 use node::program::{fallback_profile, print_restored, say};
 use proto::api::v1::GetClusterRequest;
-use tokio::sync::oneshot;
 
 pub use self::install::RestoreRecord;
 use self::install::{MissingSite, RestoreStage};
 pub use self::report::{check_advertised_address, next_steps};
-use super::ServeArgs;
 use super::directory::{self, file_failure};
-use super::node_process::{system_failure, wait_for_previous};
+use super::node_process::wait_for_previous;
 use super::settings::{SetupStage, SiteRole, SiteSettings};
+use super::{ServeArgs, explained, run_blocking};
 
 /// How long the old nodes may take to prove that they still have a quorum.
 const PROBE_TIMEOUT: Duration = Duration::from_secs(3);
@@ -56,15 +54,8 @@ pub async fn prepare(dir: &Path, args: &ServeArgs) -> Result<Option<RestoreRecor
 async fn restore(dir: &Path, source: PathBuf, args: &ServeArgs) -> Result<RestoreRecord, Failure> {
     let old = OldSite::read(dir)?;
     let _lock = wait_for_previous(dir).await?;
-    // A thread of its own, because a shutdown must not wait for a download or a prompt.
-    let (sender, receiver) = oneshot::channel();
     let (own_dir, own_args) = (dir.to_owned(), args.clone());
-    let spawned = thread::Builder::new().name("restore".to_owned()).spawn(move || {
-        // Fails only during a shutdown.
-        let _ = sender.send(stage_node(&own_dir, &own_args, &old));
-    });
-    spawned.map_err(system_failure)?;
-    let staged = receiver.await.map_err(|error| system_failure(std::io::Error::other(error)))?;
+    let staged = run_blocking(move || stage_node(&own_dir, &own_args, &old)).await?;
     let (restored, plan) = staged.map_err(|RestoreFailure(failure)| failure)?;
     check_old_cluster_is_down(dir, &plan.old_addresses).await?;
 
@@ -123,10 +114,7 @@ struct RestoreFailure(Failure);
 
 impl From<BackupError> for RestoreFailure {
     fn from(error: BackupError) -> Self {
-        let Explanation { code, problem, why, remedy } = error.explain();
-        let what = format!("{} ({code})", localise_received(&problem));
-        let (why, remedy) = (localise_or_quote(&why), localise_received(&remedy));
-        Self(Failure::new(ErrorCode::NotRestored, what, why.into_owned(), remedy.into_owned()))
+        Self(explained(ErrorCode::NotRestored, error.explain()))
     }
 }
 
@@ -163,7 +151,8 @@ fn stage_node(
 }
 
 fn stored_settings(site: &SiteFacts) -> Option<SiteSettings> {
-    toml::from_str(site.serve_toml.as_deref()?).ok()
+    let stored = toml::from_str(site.serve_toml.as_deref()?).ok()?;
+    Some(SiteSettings { has_asterisk: false, ..stored })
 }
 
 /// Chooses the site and its options. Those in the directory are newer than the backup's, and suit
@@ -183,11 +172,7 @@ fn plan_site(
         let why = tr!("serve-option-fixed", flag = "--site", value);
         return Err(rejected(why, tr!("serve-restore-foreign-remedy")));
     }
-    // The first site has the domain itself, which users know.
-    let is_first =
-        |site: &&SiteFacts| stored_settings(site).is_some_and(|it| it.role == SiteRole::First);
-    let default =
-        facts.sites.iter().find(is_first).or(facts.default_site()).map(|it| it.id.clone());
+    let default = facts.default_site().map(|it| it.id.clone());
     let site = args.site.clone().or(old_site).or(default);
     let site = site.ok_or_else(|| {
         rejected(tr!("serve-restore-no-site"), tr!("serve-restore-no-site-remedy"))
@@ -199,28 +184,22 @@ fn plan_site(
     if !keeps_toml && (stored.is_none() || stored_toml.is_none()) {
         say(&tr!("serve-restore-no-options", site));
     }
-    // The generated part of the stored file matches only the stored options.
-    let generated = |settings: &SiteSettings| settings.gateway_toml();
-    let stored_head = stored.as_ref().map(generated).unwrap_or_default();
-    let mut settings = old.settings.clone().or(stored).unwrap_or_default();
+    let mut settings = old.settings.clone().or_else(|| stored.clone()).unwrap_or_default();
     settings.site = site.to_string();
     if settings.role == SiteRole::Witness {
         settings.role = SiteRole::Joined;
     }
     let gateway_toml = (!keeps_toml).then(|| match stored_toml {
-        Some(text) if !stored_head.is_empty() && text.starts_with(&stored_head) => {
-            text.replacen(&stored_head, &generated(&settings), 1)
+        Some(text) => {
+            stored.and_then(|stored| settings.update_gateway_toml(&text, &stored)).unwrap_or(text)
         }
-        text => text.unwrap_or_else(|| generated(&settings)),
+        None => settings.gateway_toml(),
     });
 
     let has_run = |other: &&SiteFacts| other.address.is_some() || other.serve_toml.is_some();
     let others = facts.sites.iter().filter(|other| other.id != site).filter(has_run);
-    let missing_sites = others.map(|other| MissingSite {
-        id: other.id.to_string(),
-        is_witness: other.is_witness,
-        domain: stored_settings(other).and_then(|it| it.https).map(|https| https.domain),
-    });
+    let missing_sites =
+        others.map(|other| MissingSite { id: other.id.to_string(), is_witness: other.is_witness });
     let old_addresses = facts.sites.iter().filter_map(|site| site.address.clone()).collect();
     let plan =
         SitePlan { settings, gateway_toml, missing_sites: missing_sites.collect(), old_addresses };

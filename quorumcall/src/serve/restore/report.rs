@@ -30,7 +30,7 @@ pub fn check_advertised_address(dir: &SiteDirectory, args: &ServeArgs) -> Result
 /// `command` starts a command line for this site.
 pub async fn next_steps(dir: &mut SiteDirectory, command: &str) -> Result<Vec<String>, Failure> {
     let Some(mut record) = dir.restore.take() else { return Ok(Vec::new()) };
-    let (_, client) = connect_as_admin(dir).await?;
+    let client = connect_as_admin(dir).await?;
     let held = client.ask(ListHeldRequest { linearizable: true }).await?;
     let mut lines = Vec::new();
     // Below feature level 6, nothing can be held, and the restore has warned of that.
@@ -49,12 +49,9 @@ pub async fn next_steps(dir: &mut SiteDirectory, command: &str) -> Result<Vec<St
     if !record.missing_sites.is_empty() {
         lines.push(tr!("serve-restore-add-sites").to_owned());
     }
-    for MissingSite { id, is_witness, domain } in &record.missing_sites {
-        let role = if *is_witness { " --role witness" } else { "" };
-        lines.push(format!("  {command} cluster join-token --serve --site {id}{role}"));
-        lines.extend(
-            domain.iter().map(|domain| format!("    {}", tr!("serve-restore-add-domain", domain))),
-        );
+    for MissingSite { id, is_witness } in &record.missing_sites {
+        let role = if *is_witness { " --witness" } else { "" };
+        lines.push(format!("  {command} site replace {id}{role}"));
     }
     record.advance(dir.path(), RestoreStage::Served)?;
     Ok(lines)

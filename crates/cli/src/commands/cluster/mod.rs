@@ -1,6 +1,6 @@
 //! `quorumcall cluster`.
 
-mod token;
+pub(super) mod token;
 mod transfer;
 mod upgrade;
 

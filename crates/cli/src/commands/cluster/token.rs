@@ -11,7 +11,7 @@ use acd::text::{Label, is_loopback};
 use acd::time::Millis;
 use clap::Args;
 use client::{Secret, TOKEN_ADDRESSES_MAX};
-use i18n::{localise_received, localise_static, tr};
+use i18n::{Installation, localise_received, localise_static, tr};
 use proto::api::v1 as api;
 use proto::stored::v1 as stored;
 use serde::Serialize;
@@ -55,6 +55,9 @@ pub struct JoinTokenArgs {
     /// Print the `quorumcall serve` command that adds a complete site.
     #[arg(long)]
     pub serve: bool,
+    /// Whether to print the `quorumcall node join` command instead of the bare token.
+    #[arg(skip)]
+    pub prints_node_command: bool,
     /// Token lifetime: 1s to 7d, or to 3650d with --reusable.
     #[arg(long, value_name = "DURATION", value_parser = parse_ttl, default_value = "1h")]
     #[arg(default_value_if("reusable", "true", "1825d"))]
@@ -252,6 +255,11 @@ pub(crate) fn issue(
     let consent = Consent { reason: args.reason.clone(), yes: false, dry_run: args.dry_run };
     let flow = ChangeFlow { options, consent: &consent, terminal, out: &mut io::sink() };
     flow.execute(proposal, |token, reason, terminal| {
+        // A reusable token would outlast the options.
+        let serve_toml = match reusable {
+            true => String::new(),
+            false => inherited_options(&conversation, &cluster, &site)?.serve_toml,
+        };
         let secret = Secret::draw();
         let hash = secret.hash();
         let command = Command::Site(match replaces {
@@ -279,14 +287,30 @@ pub(crate) fn issue(
             terminal.say(&localise_received(&why));
         }
         if let Some(node) = local_node {
-            terminal.say(&tr!("token-local-only-warning", node));
+            terminal.say(&match Installation::current().is_serve() {
+                true => tr!("token-local-only-warning-serve").to_owned(),
+                false => tr!("token-local-only-warning", node),
+            });
         }
         let own = conversation.identity();
-        let text = secret.token(own, addresses, site, stored_role, expires.0);
-        let command = args.serve.then(|| {
-            let witness = if stored_role == stored::NodeRole::Witness { " --witness" } else { "" };
-            format!("quorumcall serve{witness} --join {text}")
-        });
+        let contents = api::JoinToken {
+            addresses,
+            site: site.to_owned(),
+            role: stored_role.into(),
+            expires_ms: expires.0,
+            serve_toml,
+            replaces,
+            ..Default::default()
+        };
+        let text = secret.token_from(own, contents);
+        let witness = if stored_role == stored::NodeRole::Witness { " --witness" } else { "" };
+        let command = match (args.serve, args.prints_node_command) {
+            (true, _) => Some(format!("quorumcall serve{witness} --join {text}")),
+            (_, true) => {
+                Some(format!("quorumcall node join --listen HOST:PORT --data DIR --token {text}"))
+            }
+            _ => None,
+        };
         *token = JoinTokenOutput::Issued(IssuedToken {
             token: text,
             command,
@@ -299,6 +323,18 @@ pub(crate) fn issue(
         });
         Ok(None)
     })
+}
+
+/// Returns the options that a new machine of `site` inherits. Earlier feature levels store none.
+pub(crate) fn inherited_options(
+    connection: &ClusterConnection,
+    cluster: &api::ClusterStatus,
+    site: &SiteId,
+) -> Result<api::GetSiteOptionsResponse, Failure> {
+    match cluster.version >= acd::level::AUTOMATIC_BACKUPS {
+        true => connection.read(api::GetSiteOptionsRequest { site: site.to_string() }),
+        false => Ok(api::GetSiteOptionsResponse::default()),
+    }
 }
 
 /// Returns the addresses for the joining node to contact. Voters come first because they hold the

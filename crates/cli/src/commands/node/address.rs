@@ -9,7 +9,7 @@ use acd::command::{Command, SiteCommand};
 use acd::ids::{NodeId, Revision};
 use acd::text::Address;
 use clap::Args;
-use i18n::tr;
+use i18n::{Installation, tr};
 use proto::api::v1 as api;
 use serde::Serialize;
 
@@ -94,7 +94,10 @@ impl NodeChange for AddressChangePlan {
     }
 
     fn next_steps(&self) -> String {
-        tr!("node-address-next-steps", address = self.then)
+        match Installation::current().is_serve() {
+            true => tr!("node-address-next-steps-serve", address = self.then),
+            false => tr!("node-address-next-steps", address = self.then),
+        }
     }
 }
 

@@ -7,12 +7,11 @@ use acd::ids::{NodeId, Revision, SiteId};
 use acd::members::{VoterCandidate, spread_replacing, survival};
 use acd::site::NodeRole;
 use clap::Args;
-use i18n::{localise_static, tr};
+use i18n::{LastCopy, localise_static, tr};
 use proto::api::v1 as api;
 use proto::stored::v1 as stored;
 use serde::Serialize;
 
-use super::last_copies::LastCopy;
 use super::plan::NodeChange;
 use super::unknown_node;
 use crate::change::consent::{Confirmation, Consent};

@@ -2,7 +2,6 @@
 
 mod address;
 mod island;
-mod last_copies;
 mod membership;
 mod plan;
 mod wait;

@@ -223,7 +223,11 @@ fn explain_no_quorum(connection: &ClusterConnection, failure: Failure) -> Failur
     if !may_lack_quorum || !matches!(connection.has_quorum(), Ok(false)) {
         return failure;
     }
-    let (why, remedy) = (tr!("backup-needs-quorum"), tr!("backup-needs-quorum-remedy"));
+    let why = tr!("backup-needs-quorum");
+    let remedy = match i18n::Installation::current() {
+        i18n::Installation::Separate => tr!("backup-needs-quorum-remedy").to_owned(),
+        site => tr!("backup-needs-quorum-remedy-serve", command = site.recover_command()),
+    };
     Failure::new(ErrorCode::Unavailable, tr!("backup-not-created"), why, remedy)
 }
 

@@ -1,4 +1,4 @@
-//! The cluster's nodes, its fault tolerance, and the command that adds a site.
+//! The cluster's nodes, its fault tolerance, and the command that adds or replaces a site.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -9,6 +9,7 @@ use acd::reply::Reply;
 use acd::text::is_loopback;
 use axum::extract::State;
 use hyper::{Response, StatusCode};
+use i18n::{Installation, tr};
 use proto::api::v1 as api;
 use proto::stored::v1::any_command::Command as Group;
 use proto::stored::v1::{NodeRole, SiteCommand, site_command};
@@ -40,6 +41,10 @@ struct ClusterNodes {
     critical_sites: Vec<String>,
     /// Whether all nodes have loopback addresses, so that no other machine can join.
     is_local: bool,
+    /// The sites that have no node, as after a recovery.
+    sites_without_nodes: Vec<String>,
+    /// How the responding gateway's site runs: `serve`, `service` or `separate`.
+    installation: &'static str,
 }
 
 /// A node of the cluster.
@@ -53,7 +58,7 @@ struct ClusterNode {
     state: &'static str,
 }
 
-/// A site to add.
+/// A site to add, or whose machine to replace.
 #[derive(Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 struct NewSite {
@@ -61,10 +66,12 @@ struct NewSite {
     /// Whether the site only votes.
     #[serde(default)]
     witness: bool,
+    /// The site's node that the new machine replaces, with its role.
+    replaces: Option<u64>,
     reason: Reason,
 }
 
-/// How to add a site.
+/// How to add a site, or to replace its machine.
 #[derive(Serialize, JsonSchema)]
 struct JoinCommand {
     /// The command for the new machine, which works once, within an hour. Null for a retry, because
@@ -86,7 +93,11 @@ pub(super) fn routes() -> Vec<Route> {
             .with_response::<AsOf<ClusterNodes>>(LIVE_STATUSES),
         Route::action("/v1/admin/join-tokens", create_token)
             .calls("Administration/SteerSite")
-            .with_docs("createJoinToken", "Create the command that adds a site", ADMIN_ROLES)
+            .with_docs(
+                "createJoinToken",
+                "Create the command that adds a site or replaces its machine",
+                ADMIN_ROLES,
+            )
             .with_body::<NewSite>()
             .with_response::<JoinCommand>(&[(201, "The token was created.")]),
     ]
@@ -97,7 +108,10 @@ async fn list(context: RequestContext) -> Result<Response<Body>, Problem> {
     context.query(api::ListServicesRequest::default()).await?;
     let api::GetClusterResponse { cluster, freshness, .. } =
         context.query(api::GetClusterRequest::default()).await?;
-    Ok(ok(&as_of(describe(&cluster.unwrap_or_default().nodes), freshness.as_ref())))
+    let api::ClusterStatus { nodes, sites, .. } = cluster.unwrap_or_default();
+    let empty = sites.into_iter().filter(|site| site.nodes.is_empty()).map(|site| site.id);
+    let described = ClusterNodes { sites_without_nodes: empty.collect(), ..describe(&nodes) };
+    Ok(ok(&as_of(described, freshness.as_ref())))
 }
 
 fn is_reachable(node: &api::NodeStatus) -> bool {
@@ -143,6 +157,12 @@ fn describe(nodes: &[api::NodeStatus]) -> ClusterNodes {
         },
         critical_sites,
         is_local: nodes.iter().all(|node| is_loopback(&node.address)),
+        sites_without_nodes: Vec::new(),
+        installation: match Installation::current() {
+            Installation::Serve(_) => "serve",
+            Installation::Service => "service",
+            Installation::Separate => "separate",
+        },
     }
 }
 
@@ -151,43 +171,79 @@ async fn create_token(
     context: RequestContext,
     Change(idempotency, new): Change<NewSite>,
 ) -> Result<Response<Body>, Problem> {
-    let NewSite { site, witness, reason } = new;
+    let NewSite { site, witness, replaces, reason } = new;
     gateway_principal(&SiteId::new(&site)?)?;
-    let mut nodes = context
-        .query(api::GetClusterRequest { linearizable: true })
-        .await?
-        .cluster
-        .unwrap_or_default()
-        .nodes;
-    // Voters come first, because they hold the CA key.
+    let cluster = context.query(api::GetClusterRequest { linearizable: true }).await?.cluster;
+    let api::ClusterStatus { mut nodes, version, .. } = cluster.unwrap_or_default();
+    let stored = match version >= acd::level::AUTOMATIC_BACKUPS {
+        true => context.query(api::GetSiteOptionsRequest { site: site.clone() }).await?,
+        false => api::GetSiteOptionsResponse::default(),
+    };
+    let role = match replaces {
+        Some(id) => {
+            let old = nodes.iter().find(|node| node.node == id && node.site == site);
+            old.ok_or_else(|| {
+                Problem::not_found(tr!("site-replace-unknown-node", site, node = id))
+            })?
+            .role()
+        }
+        None if witness || stored.is_witness => NodeRole::Witness,
+        None => NodeRole::Voter,
+    };
+    // Voters come first, because they hold the CA key. The new machine may have the replaced node's
+    // address, and does not respond there before it has joined.
+    nodes.retain(|node| node.member && !node.leaving);
+    if nodes.len() > 1 {
+        nodes.retain(|node| Some(node.node) != replaces);
+    }
     nodes.sort_by_key(|node| !node.voter);
-    let addresses =
-        nodes.into_iter().filter(|node| node.member && !node.leaving).map(|node| node.address);
+    let addresses = nodes.into_iter().map(|node| node.address);
     let addresses = addresses.take(client::TOKEN_ADDRESSES_MAX).collect();
 
-    let (secret, role) =
-        (client::Secret::draw(), if witness { NodeRole::Witness } else { NodeRole::Voter });
-    let hash = secret.hash().to_be_bytes().to_vec().into();
-    let issue = site_command::IssueToken {
-        hash,
-        site: site.clone(),
-        role: role.into(),
-        ttl_ms: TOKEN_TTL_MS,
+    let secret = client::Secret::draw();
+    let (hash, ttl_ms) = (secret.hash().to_be_bytes().to_vec().into(), TOKEN_TTL_MS);
+    let issue = match replaces {
+        Some(node) => {
+            site_command::Command::IssueReplacementToken(site_command::IssueReplacementToken {
+                hash,
+                node,
+                ttl_ms,
+            })
+        }
+        None => {
+            let (site, role) = (site.clone(), role.into());
+            site_command::Command::IssueToken(site_command::IssueToken { hash, site, role, ttl_ms })
+        }
     };
-    let command =
-        Group::Site(SiteCommand { command: Some(site_command::Command::IssueToken(issue)) });
+    let command = Group::Site(SiteCommand { command: Some(issue) });
     let committed = context.commit(&idempotency, reason.into(), command).await?;
 
-    let domain = state.web_app()?.discovery_domain().filter(|_| !witness);
-    let option = match domain {
-        Some(domain) => format!(" --domain {domain}"),
-        None if witness => " --witness".to_owned(),
-        None => String::new(),
+    let is_witness = role == NodeRole::Witness;
+    let domain = state.web_app()?.discovery_domain().filter(|_| !is_witness);
+    let program = match domain {
+        _ if replaces.is_some() && !stored.is_own && !Installation::current().is_serve() => {
+            "node join --listen HOST:PORT --data DIR --token".to_owned()
+        }
+        _ if is_witness => "serve --witness --join".to_owned(),
+        // The token carries the domain, unless no site has stored one.
+        Some(domain) if !stored.serve_toml.contains(domain) => {
+            format!("serve --domain {domain} --join")
+        }
+        _ => "serve --join".to_owned(),
     };
     let command = match committed.reply {
         Reply::TokenIssued { expires, .. } if !committed.is_repeat => {
-            let token = secret.token(state.nodes.identity(), addresses, &site, role, expires.0);
-            Some(format!("quorumcall serve{option} --join {token}"))
+            let contents = api::JoinToken {
+                addresses,
+                site: site.clone(),
+                role: role.into(),
+                expires_ms: expires.0,
+                serve_toml: stored.serve_toml,
+                replaces,
+                ..Default::default()
+            };
+            let token = secret.token_from(state.nodes.identity(), contents);
+            Some(format!("quorumcall {program} {token}"))
         }
         _ => None,
     };

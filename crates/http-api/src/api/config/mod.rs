@@ -8,6 +8,7 @@ mod errors;
 mod flow_trial;
 mod import;
 mod settings;
+mod site_removal;
 
 use std::borrow::Cow;
 use std::collections::BTreeMap;
@@ -110,6 +111,7 @@ pub(super) fn routes() -> Vec<Route> {
     routes.extend(import::routes());
     routes.push(flow_trial::route());
     routes.extend(settings::routes());
+    routes.push(site_removal::route());
     routes
 }
 
@@ -119,10 +121,14 @@ impl RequestContext {
     }
 
     async fn read_configuration(&self) -> Result<RunningConfig, Problem> {
-        RunningConfig::read(&self.config_cluster()).await.map_err(|error| match error {
-            ReadError::Request(error) => error.into(),
-            ReadError::Malformed(what) => node_failed(what),
-        })
+        RunningConfig::read(&self.config_cluster()).await.map_err(read_failed)
+    }
+}
+
+fn read_failed(error: ReadError) -> Problem {
+    match error {
+        ReadError::Request(error) => error.into(),
+        ReadError::Malformed(what) => node_failed(what),
     }
 }
 

@@ -1,6 +1,7 @@
 //! The `AutomaticBackups` service: the backups' status, the recovery key, and the values that a node
 //! encrypts before they enter the log.
 
+mod inheritance;
 mod status;
 mod uploader;
 
@@ -30,15 +31,17 @@ use super::StateGauge;
 use crate::api::auth::permissions::AccessRule::{AnyOf, Nodes};
 use crate::api::auth::permissions::ScopePolicy::{Denied, Irrelevant};
 use crate::api::auth::permissions::{ApiKeyUse, Method, READERS};
+use crate::api::commands::backups::require_committed;
 use crate::api::common::ca_key::load_ca;
 use crate::api::common::intake::{MESSAGE_BYTES_MAX, authenticated_caller, rejection_response};
 use crate::api::context::ServiceContext;
-use crate::api::reads::service::Viewer;
+use crate::api::reads::service::{Viewer, malformed};
+use crate::backup::BackupKeys;
 use crate::errors;
 use crate::identity::node_of;
 use crate::rpc::Routes;
 use crate::streams::SessionSection;
-use crate::submit::{Answer, answer_to_wire};
+use crate::submit::{Answer, answer_to_wire, response_from_wire};
 
 pub(super) const METHODS: &[Method] = &[
     Method::new("/quorumcall.api.v1.AutomaticBackups/GetStatus", READERS, Denied)
@@ -50,12 +53,19 @@ pub(super) const METHODS: &[Method] = &[
         .administrative(),
     Method::new("/quorumcall.api.v1.AutomaticBackups/ExportKey", AnyOf(&[Admin]), Denied)
         .administrative(),
-    Method::new("/quorumcall.api.v1.AutomaticBackups/TestDestination", AnyOf(&[Admin]), Denied),
+    Method::new("/quorumcall.api.v1.AutomaticBackups/TestDestination", AnyOf(&[Admin]), Denied)
+        .administrative(),
     Method::new(
         "/quorumcall.api.v1.AutomaticBackups/SetSiteOptions",
         AnyOf(&[Node, Gateway]),
         Irrelevant,
     ),
+    Method::new(
+        "/quorumcall.api.v1.AutomaticBackups/GetSiteOptions",
+        AnyOf(&[Admin, Node]),
+        Denied,
+    )
+    .read_only(),
     Method::new("/quorumcall.peer.v1.BackupUploader/TestDestination", Nodes, Irrelevant),
 ];
 
@@ -93,7 +103,8 @@ impl<RT: AsyncRuntime> AutomaticBackups for AutomaticBackupsService<RT> {
         let read = self.0.reads.read_state(Viewer::Unscoped, linearizable, |centre, _| {
             Ok(status::status(centre, with_history))
         });
-        let (freshness, status) = read.await?;
+        let (freshness, mut status) = read.await?;
+        status::mark_unreachable_nodes(&mut status, &self.0.node);
         Ok(Response::new(api::BackupStatus { freshness: Some(freshness), ..status }))
     }
 
@@ -121,8 +132,8 @@ impl<RT: AsyncRuntime> AutomaticBackups for AutomaticBackupsService<RT> {
                 max = SECRET_BYTES_MAX
             )));
         }
-        let key = load_ca::<RT>(&self.0.secret_store).await?.sealing_key();
         let scope = self.0.node.catch_up().await?.centre().backup_settings().and_then(secret_scope);
+        let key = BackupKeys::for_call(&self.0.node, &self.0.secret_store).await?.sealing;
         // Without a scope or a request id, the command is rejected.
         let sealed = scope
             .zip(request.as_ref())
@@ -137,9 +148,11 @@ impl<RT: AsyncRuntime> AutomaticBackups for AutomaticBackupsService<RT> {
     ) -> Result<Response<api::ExportRecoveryKeyResponse>, Status> {
         let caller = authenticated_caller(&message)?;
         let api::ExportRecoveryKeyRequest { request, reason } = message.into_inner();
-        let (node, key) = (&self.0.node, load_ca::<RT>(&self.0.secret_store).await?.recovery_key());
+        let node = &self.0.node;
+        let feature_level = node.catch_up().await?.centre().version();
+        let key = BackupKeys::for_call(node, &self.0.secret_store).await?.recovery;
         let fingerprint = key.fingerprint();
-        let command = if node.catch_up().await?.centre().version() >= level::AUTOMATIC_BACKUPS {
+        let command = if feature_level >= level::AUTOMATIC_BACKUPS {
             group(Command::ExportKey(backup_command::ExportKey {
                 fingerprint: fingerprint.clone(),
             }))
@@ -161,9 +174,34 @@ impl<RT: AsyncRuntime> AutomaticBackups for AutomaticBackupsService<RT> {
 
     async fn test_destination(
         &self,
-        _: Request<api::TestBackupDestinationRequest>,
+        message: Request<api::TestBackupDestinationRequest>,
     ) -> Result<Response<api::TestBackupDestinationResponse>, Status> {
+        let (caller, request) = (authenticated_caller(&message)?, message.into_inner().request);
+        let command = group(Command::TestDestination(backup_command::TestDestination {}));
+        let answer = self.0.administration.administer(caller, request, None, Some(command)).await?;
+        require_committed(response_from_wire(Some(answer.into_inner())))?;
         test_on_uploader(&self.0).await
+    }
+
+    async fn get_site_options(
+        &self,
+        message: Request<api::GetSiteOptionsRequest>,
+    ) -> Result<Response<api::GetSiteOptionsResponse>, Status> {
+        let principal = authenticated_caller(&message)?.principal;
+        let site = SiteId::new(&message.get_ref().site).map_err(malformed)?;
+        let (mut response, sealed) = {
+            let view = self.0.node.catch_up().await?;
+            let centre = view.centre();
+            let sealed = inheritance::sealed_gateway_toml(centre, &principal, &site);
+            (inheritance::options_for(centre, &site), sealed)
+        };
+        if let Some(sealed) = sealed {
+            let key = load_ca::<RT>(&self.0.secret_store).await?.sealing_key();
+            // A new CA cannot decrypt the file.
+            let opened = key.open(&sealed, &gateway_toml_scope(site.as_str()));
+            response.gateway_toml = opened.map(|value| api::BackupSecret { value });
+        }
+        Ok(Response::new(response))
     }
 
     async fn set_site_options(

@@ -202,10 +202,11 @@ impl<RT: AsyncRuntime> Workforce for WorkforceService<RT> {
         let cluster = self.reads.cluster(&caller, api::GetClusterRequest::default()).await?.cluster;
         let topology = resilience::topology(&cluster.unwrap_or_default(), self.timing);
         let inventories = self.reads.data_inventories();
-        let heartbeats = self.reads.node().own_vitals().service_reports.current();
+        let reports = &self.reads.node().own_vitals().service_reports;
+        let heartbeats = reports.current();
         let (_, (query, overdue_gateways, backup_weaknesses)) =
             self.reads.read_current_state(Viewer::Caller(&caller), |centre, _| {
-                let query = ResilienceQuery::new(request, centre, topology, inventories)?;
+                let query = ResilienceQuery::new(request, centre, topology, inventories, reports)?;
                 let overdue = resilience::overdue_gateways(centre, &heartbeats);
                 Ok((query, overdue, super::automatic_backups::problems(centre)))
             })?;

@@ -25,7 +25,7 @@ use crate::config::Timing;
 use crate::errors;
 use crate::leader::LINK_TRANSFER_DELAY;
 use crate::peers::UNREACHABLE_TIMEOUT;
-use crate::peers::service_reports::{GatewayKey, ProcessReport};
+use crate::peers::service_reports::{GatewayKey, ProcessReport, ServiceReports};
 use crate::rpc::CONNECTOR_DETECTION_MAX;
 
 /// The round trips from a lease's expiry to the new leader's first offer (`docs/sizing.md`).
@@ -42,6 +42,7 @@ pub(super) struct ResilienceQuery {
     request: api::GetResilienceRequest,
     topology: Topology,
     gateways: Vec<GatewayHealth>,
+    resources: Vec<(SiteId, api::GatewayResource)>,
     ivr_callers: Vec<SiteId>,
     /// The completed drills, oldest first.
     drills: Vec<Drill>,
@@ -55,6 +56,7 @@ impl ResilienceQuery {
         centre: &Centre,
         topology: Topology,
         inventories: DataInventories,
+        reports: &ServiceReports,
     ) -> Result<Self, Status> {
         let (now, needs) = (centre.version(), level::SERVICE_HEALTH);
         if now < needs {
@@ -64,8 +66,18 @@ impl ResilienceQuery {
         let drills = centre.drills().iter().filter(|it| it.ended.is_some() && it.aborted.is_none());
         let (gateways, drills) = (centre.gateways().cloned().collect(), drills.cloned().collect());
         let ivr_callers = centre.ivr_caller_sites().cloned().collect();
-        Ok(Self { request, topology, gateways, ivr_callers, drills, inventories })
+        let resources = resources(centre, reports);
+        Ok(Self { request, topology, gateways, resources, ivr_callers, drills, inventories })
     }
+}
+
+/// Returns the gateways' resources, or none while gateways may be too old to report theirs.
+pub(super) fn resources(
+    centre: &Centre,
+    reports: &ServiceReports,
+) -> Vec<(SiteId, api::GatewayResource)> {
+    // Gateways report resources from the release that introduced this level.
+    if centre.version() >= level::AUTOMATIC_BACKUPS { reports.resources() } else { Vec::new() }
 }
 
 pub(super) fn topology(cluster: &api::ClusterStatus, timing: Timing) -> Topology {
@@ -122,7 +134,15 @@ pub(super) fn respond(
     inputs: &Inputs,
     query: ResilienceQuery,
 ) -> Result<api::GetResilienceResponse, Status> {
-    let ResilienceQuery { request, topology, gateways, ivr_callers, drills, inventories } = query;
+    let ResilienceQuery {
+        request,
+        topology,
+        gateways,
+        resources,
+        ivr_callers,
+        drills,
+        inventories,
+    } = query;
     let since = LogTime(inputs.board.now().0.saturating_sub(LOOKBACK.0));
     let (visits, peak) = match request.critical_only {
         true => (Vec::new(), None),
@@ -143,6 +163,7 @@ pub(super) fn respond(
         peak: peak.as_ref(),
         topology: &topology,
         gateways: &gateways,
+        resources: &resources,
         ivr_callers: &ivr_callers,
         last_copies: &last_copies,
     })

@@ -8,7 +8,7 @@ use tonic::Status;
 use workforce::rebalance::Situation;
 use workforce::resilience::{Matrix, MatrixInputs};
 
-use super::resilience::topology;
+use super::resilience::{resources, topology};
 use crate::api::reads::live::cluster::add_local_data;
 use crate::api::reads::service::{ReadsService, Viewer, malformed};
 use crate::config::Timing;
@@ -30,7 +30,7 @@ impl SinglePoints {
         previous: Option<Self>,
     ) -> Result<Self, Status> {
         let reads = ReadsService::new(node.clone(), node.records().clone());
-        let (freshness, (board, gateways, nodes)) =
+        let (freshness, (board, gateways, resources, nodes)) =
             reads.read_current_state(Viewer::Unscoped, |centre, _| {
                 let nodes = centre.members().map(|(member, _)| api::NodeStatus {
                     node: member.id.0,
@@ -38,7 +38,8 @@ impl SinglePoints {
                     ..Default::default()
                 });
                 let gateways: Vec<_> = centre.gateways().cloned().collect();
-                Ok((centre.board(), gateways, nodes.collect::<Vec<_>>()))
+                let resources = resources(centre, &node.own_vitals().service_reports);
+                Ok((centre.board(), gateways, resources, nodes.collect::<Vec<_>>()))
             })?;
         let mut cluster = api::ClusterStatus { nodes, ..Default::default() };
         add_local_data(&mut cluster, node, &freshness);
@@ -52,6 +53,7 @@ impl SinglePoints {
             peak: None,
             topology: &topology,
             gateways: &gateways,
+            resources: &resources,
             ivr_callers: &[],
             last_copies: &last_copies,
         };

@@ -153,9 +153,9 @@ fn centre_is_rebuilt_with_one_command_after_losing_all_sites() {
         "AWS_ALLOW_HTTP=true".to_owned(),
     ];
     fourth.wrapper = environment.map(Into::into).into();
-    let process = fourth.start(&["--restore", URL, "--passphrase-file", "key"]);
+    let process = fourth.start(&["--restore", URL, "--passphrase-file", "key", "--site", "main"]);
     let log = process.log();
-    for part in [last_backup.as_str(), "are held", "--serve --site lviv", "--serve --site dnipro"] {
+    for part in [last_backup.as_str(), "are held", "site replace lviv", "site replace dnipro"] {
         assert!(log.contains(part), "{part}: {log}");
     }
 
@@ -168,7 +168,7 @@ fn centre_is_rebuilt_with_one_command_after_losing_all_sites() {
     let contacts = fourth.run("report contacts --from 1h -o json");
     assert!(contacts.contains(KEPT) && !contacts.contains(ERASED), "{contacts}");
 
-    let line = fourth.run("cluster join-token --serve --site lviv");
+    let line = fourth.run("site replace lviv");
     let join: Vec<_> = line.split_whitespace().skip(2).collect();
     lviv.start(&[&join[..], &lviv.ports()].concat()).stop();
     process.stop();

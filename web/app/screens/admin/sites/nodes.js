@@ -1,20 +1,18 @@
-// The cluster's nodes, what the cluster survives, and the command that adds a site.
+// The cluster's nodes, what the cluster survives, and each site's actions.
 
-import {FieldError, openDialog} from '../../../components/dialog.js'
-import {field} from '../../../components/field.js'
+import {menu} from '../../../components/menu.js'
 import {badge, banner, button, card} from '../../../components/widgets.js'
-import {change, get} from '../../../core/api.js'
+import {get} from '../../../core/api.js'
 import {h, icon, patch} from '../../../core/dom.js'
 import {joinParts} from '../../../core/format.js'
 import {t} from '../../../core/i18n.js'
 import {poll} from '../../../core/live.js'
 import {hasRole} from '../../../core/store.js'
-import {suggestId} from '../config/model.js'
-import {showSecret} from '../secret.js'
-import {callout, inputValue} from '../section.js'
+import {callout} from '../section.js'
+import {addSite, changeAddress, removeSite, replaceMachine} from './lifecycle.js'
 
 /** @typedef {import('../../../api-types.js').ClusterNode} ClusterNode */
-/** @typedef {{nodes: ClusterNode[], tolerance: string, critical_sites: string[], is_local: boolean}} Cluster */
+/** @typedef {import('../../../api-types.js').ClusterNodes} Cluster */
 
 const POLL_INTERVAL_MS = 1000
 
@@ -22,50 +20,41 @@ const POLL_INTERVAL_MS = 1000
 export const describeTolerance = ({tolerance, critical_sites: sites}) =>
   t(`setup-tolerance-${tolerance}`, {sites: sites.join(', ')})
 
-/** @param {Cluster} cluster @param {boolean} witness @param {AbortSignal} signal */
-async function addSite({nodes, is_local: isLocal}, witness, signal) {
-  const title = t(witness ? 'setup-add-witness' : 'setup-add-site')
-  /** @type {import('../../../api-types.js').JoinCommand | undefined} */
-  let created
-  await openDialog({
-    title,
-    body: h(
-      'div',
-      {class: 'stack'},
-      h('p', null, t(witness ? 'setup-witness-help' : 'setup-site-help')),
-      isLocal && callout(t('setup-nodes-local'), 'warn'),
-      field({label: t('setup-site-name'), name: 'site', required: true, maxlength: 40, autocomplete: 'off'}),
-    ),
-    submitLabel: t('setup-create-command'),
-    async onSubmit(form) {
-      const site = suggestId(inputValue(form, 'site'))
-      if (!site) throw new FieldError('site', t('field-invalid'))
-      if (nodes.some(node => node.site === site)) throw new FieldError('site', t('setup-site-taken'))
-      created = await change('POST', '/v1/admin/join-tokens', {site, witness, reason: title})
-    },
-    signal,
+/** @param {Cluster} cluster @param {string} site @param {ClusterNode | undefined} node @param {AbortSignal} signal */
+const siteMenu = (cluster, site, node, signal) =>
+  menu({
+    label: t('sites-actions', {site}),
+    trigger: icon('more'),
+    class: 'btn btn--sm btn--icon',
+    items: () => [
+      {label: t('sites-replace'), run: () => replaceMachine(cluster, site, node, signal)},
+      node && {label: t('sites-change-address'), run: () => changeAddress(cluster, node, signal)},
+      {label: t('sites-remove'), run: () => removeSite(site, signal)},
+    ],
   })
-  if (!created) return
-  const usage = [created.host && t('setup-join-dns', {host: created.host}), t('setup-join-usage')]
-    .filter(Boolean)
-    .join(' ')
-  await showSecret({title, label: t('setup-command'), secret: created.command, usage})
-}
 
-/** @param {ClusterNode} node */
-const row = ({id, site, address, is_witness: isWitness, state}) =>
-  h(
+/** @param {Cluster} cluster @param {string} site @param {ClusterNode | undefined} node @param {AbortSignal} signal */
+function row(cluster, site, node, signal) {
+  const state = node?.state
+  const tone = state === 'ready' ? 'good' : state === 'unreachable' ? 'bad' : 'warn'
+  return h(
     'li',
-    {key: id, class: 'setup-row'},
-    h('span', {class: 'glyph is-neutral'}, icon(isWitness ? 'shield' : 'site')),
+    {key: node?.id ?? `site:${site}`, class: 'setup-row'},
+    h('span', {class: 'glyph is-neutral'}, icon(node?.is_witness ? 'shield' : 'site')),
     h(
       'div',
       {class: 'lines'},
       h('b', null, site),
-      h('small', null, joinParts([isWitness && t('setup-witness'), address])),
+      node && h('small', null, joinParts([node.is_witness && t('setup-witness'), node.address])),
     ),
-    badge(t(`setup-node-${state}`), state === 'ready' ? 'good' : state === 'unreachable' ? 'bad' : 'warn', {dot: true}),
+    h(
+      'div',
+      {class: 'row'},
+      badge(node ? t(`setup-node-${state}`) : t('sites-no-node'), tone, {dot: true}),
+      hasRole('admin') && siteMenu(cluster, site, node, signal),
+    ),
   )
+}
 
 /** @param {HTMLElement} panel @param {AbortSignal} signal */
 export async function showNodes(panel, signal) {
@@ -81,7 +70,12 @@ export async function showNodes(panel, signal) {
       banner({tone: cluster.tolerance === 'any-site' ? 'good' : 'warn', title: describeTolerance(cluster)}),
       card(
         {title: t('setup-nodes'), actions, class: 'admin-card config-card'},
-        h('ul', {class: 'setup-list'}, cluster.nodes.map(row)),
+        h(
+          'ul',
+          {class: 'setup-list'},
+          cluster.nodes.map(node => row(cluster, node.site, node, signal)),
+          cluster.sites_without_nodes.map(site => row(cluster, site, undefined, signal)),
+        ),
       ),
       location.protocol !== 'https:' && callout(t('setup-web-local')),
     )

@@ -1,24 +1,31 @@
-//! The warnings of `node remove` about data that no other node has.
+//! Warnings about data that only a node to be removed has.
 
-use i18n::tr;
 use proto::api::v1 as api;
 use serde::Serialize;
+
+use crate::tr;
 
 /// A kind of data of which a node may hold the last copy.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
-pub(super) enum LastCopy {
+pub enum LastCopy {
+    /// Recordings and transcripts.
     Recordings,
+    /// Contact records and the audit log.
     Records,
+    /// Prompts, lists, voicemail and attachments.
     Assets,
+    /// The CA key.
     CaKey,
+    /// The calls that the site may have served in island mode.
     Island,
     /// The node has not responded, or the responding node's release does not compare copies.
     Unknown,
 }
 
 impl LastCopy {
-    pub(super) fn all_of(node: &api::NodeStatus) -> Vec<Self> {
+    /// Returns the kinds of which `node` may hold the last copy.
+    pub fn all_of(node: &api::NodeStatus) -> Vec<Self> {
         let api::LastCopies { records, assets, ca_key, island, recordings } =
             node.last_copies.unwrap_or_default();
         let kinds = [
@@ -32,7 +39,8 @@ impl LastCopy {
         kinds.into_iter().filter(|(_, applies)| *applies).map(|(kind, _)| kind).collect()
     }
 
-    pub(super) fn warning(self) -> &'static str {
+    /// Explains the risk, and how to avoid the loss.
+    pub fn warning(self) -> &'static str {
         match self {
             Self::Recordings => tr!("node-last-copy-recordings"),
             Self::Records => tr!("node-last-copy-records"),
