@@ -6,6 +6,7 @@ import {stopwatch} from './stopwatch.js'
 
 const KNOWN = 'quorumcall.gateways'
 const USED = 'quorumcall.gateway'
+const USABLE = 'quorumcall.usable'
 /** A request that takes longer goes to the next gateway, too. */
 const NEXT_AFTER_MS = 1_000
 /** Gateways give up after 15 s. */
@@ -67,10 +68,23 @@ export function prefer(gateway) {
 }
 
 /** All gateways, beginning with the one that answered last. @returns {string[]} */
-export function gateways() {
+export function listedGateways() {
   const known = JSON.parse(localStorage.getItem(KNOWN) ?? '[]')
   const used = localStorage.getItem(USED) ?? location.origin
   return [...new Set([used, ...known, location.origin])]
+}
+
+/** The listed gateways to which requests may go: those whose hosts have the current cookies. @returns {string[]} */
+export function gateways() {
+  const [listed, allowed] = [listedGateways(), JSON.parse(localStorage.getItem(USABLE) ?? 'null')]
+  const usable = listed.filter(gateway => allowed?.includes(gateway))
+  return usable.length ? usable : listed
+}
+
+/** Limits `gateways()` in all tabs. @param {string[] | null} usable `null` allows all. */
+export function restrictTo(usable) {
+  const text = JSON.stringify(usable)
+  if (text !== (localStorage.getItem(USABLE) ?? 'null')) localStorage.setItem(USABLE, text)
 }
 
 /**

@@ -2,6 +2,7 @@
  * Keeps somebody signed in who came by the OpenID provider: their session is over within a minute unless it is asked again
  * whether they may stay. One tab does so for all.
  */
+import {syncCookies} from './app/core/cookie-sync.js'
 import {Refusal, ask} from './link.js'
 
 const STAYS = 'quorumcall.stays'
@@ -16,9 +17,12 @@ let isStaying = false
 /** Asks the provider whether the person may stay. @returns {Promise<import('./sign-in.js').Person>} */
 export const renew = () =>
   navigator.locks.request(RENEWED, async () => {
+    // A provider may revoke the session if a host presents an outdated refresh token.
+    await syncCookies()
     // The answer has the next token: the browser takes it even if the page is closed meanwhile.
     const person = await ask('POST', '/seat/oidc/renew', {}, ALONE_MS, {keepalive: true})
     localStorage.setItem(RENEWED, String(Date.now()))
+    syncCookies()
     return person
   })
 

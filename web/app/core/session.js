@@ -3,6 +3,7 @@ import {ask, learn, placeOf, Refusal} from '../../link.js'
 import {renew, stay} from '../../renewal.js'
 import {end, leave} from '../../signed-in.js'
 import {stopwatch} from '../../stopwatch.js'
+import {startCookieSync, syncCookies} from './cookie-sync.js'
 import {clearDrafts} from './drafts.js'
 import {setTimeZone} from './format.js'
 import {store} from './store.js'
@@ -11,6 +12,8 @@ import {store} from './store.js'
 
 const REFRESH_INTERVAL_MS = 10_000
 const RETRY_DELAY_MS = 1000
+/** How long a sign-out waits for the other gateways. The workspace reloads after 1 s, which would interrupt it. */
+const SIGN_OUT_WAIT_MS = 300
 
 let clock = {at: Date.now(), elapsed: stopwatch()}
 let isIsland = false
@@ -53,11 +56,25 @@ function adopt(user, roundTripMs = 0) {
 /** @param {unknown} error */
 const isSignedOut = error => error instanceof Refusal && error.status === 401
 
+/** Reads the signed-in user, whose session may so far be only at another gateway's host. @returns {Promise<User>} */
+async function readUser() {
+  const read = () => ask('GET', placeOf('/seat/me'))
+  try {
+    return await read()
+  } catch (error) {
+    if (isSignedOut(error) && (await syncCookies())) return read()
+    throw error
+  }
+}
+
+/** Reloads the sign-in page if a session has arrived from another gateway's host. */
+const reloadIfSignedIn = () => ask('GET', placeOf('/seat/me')).then(end, () => {})
+
 /** Returns the signed-in user, or undefined. Retries until a gateway responds. @param {string} wallboardKey */
 async function identify(wallboardKey) {
   for (;;) {
     try {
-      return await (wallboardKey ? ask('POST', '/seat/key', {key: wallboardKey}) : ask('GET', placeOf('/seat/me')))
+      return await (wallboardKey ? ask('POST', '/seat/key', {key: wallboardKey}) : readUser())
     } catch (error) {
       if (isSignedOut(error)) return undefined
       store.set({connection: 'offline'})
@@ -76,17 +93,27 @@ export async function startSession() {
   const invitation = new URLSearchParams(location.hash.slice(1)).get('welcome') ?? ''
   const [ssoError, key, returnPath] = ['refused', 'key', 'return'].map(takeFromFragment)
   if (/^\/\w/.test(returnPath)) history.replaceState(null, '', returnPath)
+  let hasChanged = false
+  /** @type {(isNewSession: boolean) => unknown} */
+  let onCookiesChanged = () => {
+    hasChanged = true
+  }
+  startCookieSync(isNewSession => onCookiesChanged(isNewSession))
   if (invitation) return {invitation, ssoError}
   // A single sign-on session lapses while the computer sleeps, but can still be renewed.
   const user = (await identify(key)) ?? (ssoError ? undefined : await renew().catch(() => undefined))
   store.set({connection: 'online'})
+  onCookiesChanged = user ? isNewSession => isNewSession && refreshUser() : reloadIfSignedIn
+  if (!user && hasChanged) reloadIfSignedIn()
   if (!user) return {invitation, ssoError}
   const refreshIfVisible = () => document.hidden || refreshUser()
   setInterval(refreshIfVisible, REFRESH_INTERVAL_MS)
   document.addEventListener('visibilitychange', refreshIfVisible)
   // A gateway that has just started has not read the time zone yet.
   if (user.time_zone === null) setTimeout(refreshUser, 2 * RETRY_DELAY_MS)
-  return {user: adopt(user), invitation, ssoError}
+  adopt(user)
+  syncCookies()
+  return {user, invitation, ssoError}
 }
 
 /** Reads the user again. Reloads if the session has ended, so that the next person sees none of its data. */
@@ -95,7 +122,7 @@ export async function refreshUser() {
   await awaited
   try {
     const elapsed = stopwatch()
-    const user = await ask('GET', placeOf('/seat/me'))
+    const user = await readUser()
     if (user.person === store.state.user?.person) adopt(user, elapsed())
     else end()
   } catch (error) {
@@ -107,7 +134,7 @@ export async function refreshUser() {
 /** Keeps the page open while `request` replaces the session. @param {Promise<unknown>} request */
 export function replaceSession(request) {
   // The caller reports a failure.
-  replacement = request.catch(() => {})
+  replacement = request.then(() => syncCookies()).catch(() => {})
   return request
 }
 
@@ -115,6 +142,7 @@ export function replaceSession(request) {
 async function requestSignOut() {
   const response = await ask('POST', '/seat/sign-out', {})
   clearDrafts()
+  await syncCookies(SIGN_OUT_WAIT_MS)
   return response?.then
 }
 

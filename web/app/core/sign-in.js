@@ -1,5 +1,5 @@
 /** The pages before a session: sign-in by password or single sign-on, and accepting an invitation. */
-import {ask, gateways, insist, Refusal} from '../../link.js'
+import {ask, askAt, gateways, insist, Refusal} from '../../link.js'
 import {field, select, validate} from '../components/field.js'
 import {button} from '../components/widgets.js'
 import {h, icon, setText} from './dom.js'
@@ -12,6 +12,8 @@ const INPUT_LENGTH_MAX = 256
 const SSO_ERRORS = ['no', 'nobody', 'later', 'unbound', 'taken', 'expired']
 /** The failures that the owner of an account can fix by binding it with the password. */
 const BINDABLE_ERRORS = ['nobody', 'unbound', 'taken', 'expired']
+/** How long the page's own gateway may take to respond, before single sign-on starts at another. */
+const OWN_GATEWAY_TIMEOUT_MS = 2000
 const BIND_PATH = '/seat/oidc/bind'
 /** The paths to which the gateway returns after single sign-on. */
 const RETURN_PATHS = ['/', '/floor', '/wall']
@@ -100,11 +102,16 @@ const providerName = () =>
     () => undefined,
   )
 
-function startSingleSignOn() {
+/** Prefers the page's own origin, because the user returns to the origin at which single sign-on starts. */
+async function startSingleSignOn() {
   const {pathname, search, hash} = location
   const isDirect = RETURN_PATHS.includes(pathname) && !search
   const to = isDirect ? pathname + hash : `/floor#${new URLSearchParams({return: pathname + search + hash})}`
-  location.assign(`${gateways()[0]}/seat/oidc?${new URLSearchParams({to})}`)
+  const origin = await askAt(location.origin, 'GET', '/seat/ways', undefined, OWN_GATEWAY_TIMEOUT_MS).then(
+    () => location.origin,
+    () => gateways()[0],
+  )
+  location.assign(`${origin}/seat/oidc?${new URLSearchParams({to})}`)
 }
 
 /** Shows the sign-in form, and reloads after a sign-in. @param {string} ssoError */

@@ -49,6 +49,7 @@ impl Question for api::ListServicesRequest {
 unary_calls! {
     ServicesClient since level::CALL_PRIVACY;
     read get_lookup_secret(api::GetLookupSecretRequest, 0) -> api::LookupSecret;
+    read get_ticket_key(api::GetTicketKeyRequest, 0) -> api::TicketKey;
 }
 
 impl Fresh for api::ListServicesResponse {

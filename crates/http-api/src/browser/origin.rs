@@ -1,6 +1,6 @@
 //! `[pages]` in `gateway.toml`: the web app's origins at all sites.
 //!
-//! Browsers send the session cookie with requests from any page in the origins' domain, so only
+//! Browsers attach a gateway's cookies to requests from any page in the origins' domain, so only
 //! requests from the web app itself are accepted. Pages served by another site's gateway may also
 //! read the responses (CORS).
 
@@ -17,29 +17,33 @@ use hyper::{Method, Response, StatusCode};
 use serde::Deserialize;
 use upstream::channels::ChannelDirectory;
 
+use super::cookie_upgrade::{CookiePhase, CookieUpgrade};
 use crate::protocol::problem::Problem;
 use crate::protocol::responses::{Body, no_content};
 
-/// Minimum number of DNS labels in the parent domain that all gateways share. Browsers reject
-/// cookies set for a single-label domain such as `example`.
+/// Minimum number of DNS labels in the parent domain that all gateways share. Browsers treat
+/// hosts that share only `example` as different websites, and withhold `SameSite` cookies.
 const DOMAIN_LABELS_MIN: usize = 2;
 /// Maximum length of the notice, which the web app shows on one line.
 const NOTICE_CHARS_MAX: usize = 120;
 /// How long a browser may cache a CORS preflight response, in seconds.
 const PREFLIGHT_MAX_AGE_S: &str = "7200";
 
-/// The web app's origins and cookie domain.
+/// The web app's origins.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct WebAppConfig {
     /// The origins of the gateways in `gateway.toml`, this one first.
     gateways: Vec<String>,
-    /// Whether the gateways that announce an origin within the cookie's scope are added.
+    /// Whether the gateways that announce an origin within the domain are added.
     discovers_peers: bool,
+    /// The origin through which the current request came, if it is a gateway's or the centre's.
+    requested: Option<String>,
     /// Provides the announced origins.
     pub directory: ChannelDirectory,
     is_https: bool,
-    /// The session cookie's domain, or `None` if all gateways have the same host name.
+    /// The gateways' parent domain, or `None` if they all have the same host name.
     domain: Option<String>,
+    pub(crate) cookie_upgrade: CookieUpgrade,
     /// The file with the OpenID client secret, if there is one.
     client_secret: Option<PathBuf>,
     /// A text that labels every screen, for example as a test system.
@@ -113,6 +117,13 @@ pub fn normalise_origin(text: &str) -> Option<String> {
     Origin::parse(text).map(|origin| origin.to_string())
 }
 
+/// Returns the host name of `url`, or `None` if it is malformed.
+fn host_of(url: &str) -> Option<String> {
+    let start = url.find("://").map_or(0, |at| at + 3);
+    let end = url[start..].find(['/', '?', '#']).map_or(url.len(), |at| start + at);
+    Origin::parse(&url[..end]).map(|origin| origin.host)
+}
+
 fn ipv6(host: &str) -> Option<Ipv6Addr> {
     host.strip_prefix('[')?.strip_suffix(']')?.parse().ok()
 }
@@ -176,17 +187,19 @@ impl RawPagesConfig {
         Ok(WebAppConfig {
             gateways,
             discovers_peers: self.domain.is_some(),
+            requested: None,
             directory: ChannelDirectory::default(),
             is_https,
             domain,
+            cookie_upgrade: CookieUpgrade::default(),
             client_secret,
             notice,
         })
     }
 }
 
-/// Checks that `domain` contains all `origins`. Returns the session cookie's domain, which an IP
-/// address or a single label cannot be.
+/// Checks that `domain` contains all `origins`. Returns it, unless it is an IP address or a single
+/// label, which have no subdomains.
 fn named_domain(domain: &str, origins: &[Origin]) -> Result<Option<String>, String> {
     let has_subdomains = domain.contains('.') && !origins.iter().any(Origin::is_ip);
     let contains = |origin: &Origin| {
@@ -201,7 +214,7 @@ fn named_domain(domain: &str, origins: &[Origin]) -> Result<Option<String>, Stri
     }
 }
 
-/// Returns the domain for the session cookie: the longest parent domain that all `origins` share.
+/// Returns the longest parent domain that all `origins` share.
 /// Returns `None` if they all have the same host name. Fails if they share no suitable domain.
 fn common_domain(origins: &[Origin]) -> Result<Option<String>, String> {
     let Some((first, others)) = origins.split_first() else { return Ok(None) };
@@ -244,7 +257,9 @@ impl WebAppConfig {
 
     /// Returns the origins of all gateways, this one first.
     pub(crate) fn gateways(&self) -> Vec<String> {
-        let mut all = self.gateways.clone();
+        let own = self.own_origin();
+        let mut all = vec![own.clone()];
+        all.extend(self.gateways.iter().skip(1).filter(|other| **other != own).cloned());
         let listing = self.directory.current().filter(|_| self.discovers_peers);
         let announced = listing
             .iter()
@@ -254,12 +269,54 @@ impl WebAppConfig {
             .filter(|origin| origin.is_https == self.is_https)
             .map(|origin| origin.to_string())
         {
-            // An announcement must not send sessions to a server that did not already receive them.
-            if self.is_in_cookie_scope(&origin) && !all.contains(&origin) {
+            // An announcement must not send sessions outside the configured domain.
+            if (self.is_in_domain(&origin) || self.has_configured_host(&origin))
+                && !all.contains(&origin)
+            {
                 all.push(origin);
             }
         }
         all
+    }
+
+    /// Returns this gateway's origin, which is the centre's while its certificate lacks its own name.
+    fn own_origin(&self) -> String {
+        self.directory.own().web_app.or_else(|| self.gateways.first().cloned()).unwrap_or_default()
+    }
+
+    /// Returns the origins under the centre's name, which any site may serve, this gateway's first.
+    pub(crate) fn centre_origins(&self) -> Vec<String> {
+        let listing = self.directory.current().unwrap_or_default();
+        let announced = listing.gateways.iter().filter_map(|it| it.centre_web_app.clone());
+        let origins = self.directory.own().centre_web_app.into_iter().chain(announced);
+        let is_centre = |origin: &Origin| {
+            origin.is_https == self.is_https && self.discovery_domain() == Some(&origin.host)
+        };
+        let origins = origins.filter_map(|origin| Origin::parse(&origin)).filter(is_centre);
+        origins.map(|origin| origin.to_string()).collect()
+    }
+
+    /// Returns the origins from which the web app is loaded, this gateway's first.
+    pub(crate) fn page_origins(&self) -> Vec<String> {
+        let mut all = self.gateways();
+        for origin in self.centre_origins() {
+            if !all.contains(&origin) {
+                all.push(origin);
+            }
+        }
+        all
+    }
+
+    /// Makes URLs stay on the request's `host`, which has its cookies, if that is the centre's name.
+    pub(crate) fn for_host(self, host: Option<&str>) -> Self {
+        let scheme = if self.is_https { "https" } else { "http" };
+        let origin = host.and_then(|host| normalise_origin(&format!("{scheme}://{host}")));
+        let is_centre = |origin: &String| {
+            self.domain.is_some()
+                && host_of(origin) == self.domain
+                && self.page_origins().contains(origin)
+        };
+        Self { requested: origin.filter(is_centre), ..self }
     }
 
     /// Returns the other gateways as sources of a content security policy. They include sites that
@@ -280,13 +337,13 @@ impl WebAppConfig {
     }
 
     /// Returns the DNS domain below which further sites are discovered, if any.
-    pub(crate) fn discovery_domain(&self) -> Option<&str> {
+    pub fn discovery_domain(&self) -> Option<&str> {
         self.domain().filter(|_| self.discovers_peers)
     }
 
     /// Returns the URL of `path` on this gateway.
     pub fn url_of(&self, path: &str) -> String {
-        self.gateways.first().map_or(String::new(), |own| format!("{own}{path}"))
+        self.requested.clone().unwrap_or_else(|| self.own_origin()) + path
     }
 
     /// Returns the OpenID client secret, if any. The file is read each time, since the secret may
@@ -304,9 +361,14 @@ impl WebAppConfig {
         self.is_https
     }
 
-    /// Returns the session cookie's domain, or `None` if the cookie is host-only.
+    /// Returns the gateways' parent domain, or `None` if they all have the same host name.
     pub(crate) fn domain(&self) -> Option<&str> {
         self.domain.as_deref()
+    }
+
+    /// Returns whether each gateway has its own cookies, which pages copy with tickets.
+    pub(crate) fn uses_tickets(&self) -> bool {
+        self.cookie_upgrade.phase() != CookiePhase::Legacy && self.domain.is_some()
     }
 
     /// Protects against cross-site request forgery (CSRF) by checking a request's origin. Fails
@@ -315,7 +377,7 @@ impl WebAppConfig {
         let reads = method == Method::GET;
         let is_ours = match headers.get(ORIGIN) {
             Some(origin) => {
-                self.gateways().iter().any(|other| other.as_bytes() == origin.as_bytes())
+                self.page_origins().iter().any(|other| other.as_bytes() == origin.as_bytes())
             }
             // Same-origin reads have no `Origin` header. Neither do images on other pages, but
             // `Sec-Fetch-Site` identifies those.
@@ -340,23 +402,31 @@ impl WebAppConfig {
         Ok(())
     }
 
-    /// Returns whether browsers would send the session cookie to `url`. They do if the URL has a
-    /// gateway's host name, on any port. They also do if its host is within the cookie's domain.
+    /// Returns whether browsers may send the session cookie to `url`: if it has a gateway's or the
+    /// centre's host name, on any port. During the upgrade, every host in the domain may receive it.
     pub(crate) fn is_in_cookie_scope(&self, url: &str) -> bool {
-        let end = url.find("://").map_or(0, |at| at + 3);
-        let end = url[end..].find(['/', '?', '#']).map_or(url.len(), |at| end + at);
-        let Some(Origin { host, .. }) = Origin::parse(&url[..end]) else { return true };
-        let is_gateway = |other: &String| Origin::parse(other).is_some_and(|it| it.host == host);
-        let is_below = |domain: &String| {
-            host.strip_suffix(domain.as_str())
-                .is_some_and(|rest| rest.is_empty() || rest.ends_with('.'))
-        };
-        self.gateways.iter().any(is_gateway) || self.domain.as_ref().is_some_and(is_below)
+        let Some(host) = host_of(url) else { return true };
+        self.domain() == Some(host.as_str())
+            || self.gateways().iter().any(|gateway| host_of(gateway).as_ref() == Some(&host))
+            || self.cookie_upgrade.phase() != CookiePhase::HostOnly && self.is_in_domain(url)
     }
 
-    /// Returns whether `origin` is another site's gateway.
+    fn is_in_domain(&self, url: &str) -> bool {
+        host_of(url).zip(self.domain()).is_some_and(|(host, domain)| {
+            host.strip_suffix(domain).is_some_and(|rest| rest.is_empty() || rest.ends_with('.'))
+        })
+    }
+
+    fn has_configured_host(&self, url: &str) -> bool {
+        let host = host_of(url);
+        self.gateways.iter().any(|gateway| host_of(gateway) == host)
+    }
+
+    /// Returns whether a page at `origin` may reach this gateway through another origin. With the
+    /// centre's name, that includes this gateway's own pages.
     fn is_peer_gateway(&self, origin: &HeaderValue) -> bool {
-        self.gateways().iter().skip(1).any(|other| other.as_bytes() == origin.as_bytes())
+        let skipped = usize::from(self.centre_origins().is_empty());
+        self.page_origins().iter().skip(skipped).any(|other| other.as_bytes() == origin.as_bytes())
     }
 
     /// Responds to a CORS preflight request. Returns `None` unless `origin` is another site's
@@ -411,7 +481,7 @@ mod tests {
     }
 
     #[test]
-    fn cookie_domain_is_narrowest_common_domain() {
+    fn domain_is_narrowest_common_domain() {
         let domain = |address, others: &[&str]| {
             WebAppConfig::of(address, others).map(|pages| pages.domain().map(str::to_owned))
         };
@@ -433,6 +503,22 @@ mod tests {
             domain("http://kyiv.desk.example", &[]).is_err(),
             "plain HTTP would expose passwords"
         );
+    }
+
+    #[test]
+    fn other_hosts_in_the_domain_receive_cookies_only_during_the_upgrade() {
+        for phase in [CookiePhase::Legacy, CookiePhase::Migrating, CookiePhase::HostOnly] {
+            let pages =
+                WebAppConfig::of("https://kyiv.desk.example", &["https://lviv.desk.example"]);
+            let pages =
+                WebAppConfig { cookie_upgrade: CookieUpgrade::in_phase(phase), ..pages.unwrap() };
+            for url in ["https://lviv.desk.example:9/a", "https://desk.example?a", "https://a@b/"] {
+                assert!(pages.is_in_cookie_scope(url), "{url}");
+            }
+            assert!(!pages.is_in_cookie_scope("https://crmdesk.example/"));
+            let is_exposed = pages.is_in_cookie_scope("https://crm.desk.example/a");
+            assert_eq!(is_exposed, phase != CookiePhase::HostOnly);
+        }
     }
 
     #[test]
@@ -463,6 +549,40 @@ mod tests {
         let form = ("content-type", "text/plain");
         let from = ("origin", "https://kyiv.desk.example");
         assert_eq!(check(Method::POST, &[form, from]), Err("bad-request".to_owned()));
+    }
+
+    #[test]
+    fn centre_name_is_a_second_origin_of_the_gateway() {
+        let (own, centre) = ("https://kyiv.desk.example", "https://desk.example");
+        let pages = WebAppConfig::of(own, &[]).unwrap();
+        let domain = Some("desk.example".to_owned());
+        let pages = WebAppConfig { domain, discovers_peers: true, ..pages };
+        let url_at = |host| pages.clone().for_host(Some(host)).url_of("/back");
+        let accepts = |origin: &'static str| {
+            let headers = HeaderMap::from_iter([(ORIGIN, HeaderValue::from_static(origin))]);
+            let has_cors = pages.preflight(headers.get(ORIGIN)).is_some();
+            (pages.check_csrf(&Method::GET, &headers).is_ok(), has_cors)
+        };
+        let announce = |web_app: &str| {
+            pages.directory.publish_own(proto::api::v1::GatewayAddresses {
+                web_app: Some(web_app.to_owned()),
+                centre_web_app: Some(centre.to_owned()),
+                ..Default::default()
+            });
+        };
+        assert_eq!(accepts(centre), (false, false), "another server may have that name");
+        assert_eq!(url_at("desk.example"), format!("{own}/back"));
+
+        announce(own);
+        assert_eq!([own, centre].map(accepts), [(true, true); 2]);
+        assert_eq!(pages.gateways(), [own]);
+        assert_eq!(url_at("Desk.example:443"), format!("{centre}/back"));
+        for host in ["kyiv.desk.example", "desk.example:9", "other.example"] {
+            assert_eq!(url_at(host), format!("{own}/back"));
+        }
+
+        announce(centre);
+        assert_eq!(pages.gateways(), [centre], "the site's own name is not in DNS");
     }
 
     #[test]

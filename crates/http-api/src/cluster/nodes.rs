@@ -35,6 +35,14 @@ const ISLAND_CALL_TIMEOUT: Duration = Duration::from_secs(3);
 /// and a session that is moving between nodes uses two.
 const SESSIONS_PER_LANE_MAX: usize = 240;
 
+/// The states of the sites when a quorum last responded, and whether one still does.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(crate) struct ClusterHealth {
+    pub outages: Outages,
+    pub service: upstream::discovery::SiteService,
+    pub lacks_quorum: bool,
+}
+
 pub(crate) struct Nodes {
     identity: Arc<Identity>,
     site: String,
@@ -49,8 +57,8 @@ pub(crate) struct Nodes {
     lanes: Mutex<Vec<Weak<SessionLane>>>,
     /// The highest active cluster feature level that this gateway has seen, or 0 if it has seen
     /// none.
-    feature_level: AtomicU32,
-    outages: watch::Sender<Outages>,
+    feature_level: Arc<AtomicU32>,
+    health: watch::Sender<ClusterHealth>,
     /// The centre's time zone at the last poll, or `None` before the first.
     time_zone: Mutex<Option<String>>,
 }
@@ -142,8 +150,8 @@ impl Nodes {
             connections: RwLock::new(connections),
             island: Mutex::default(),
             lanes: Mutex::default(),
-            feature_level: AtomicU32::new(feature_level),
-            outages: watch::Sender::default(),
+            feature_level: Arc::new(AtomicU32::new(feature_level)),
+            health: watch::Sender::default(),
             time_zone: Mutex::default(),
         }
     }
@@ -282,9 +290,15 @@ impl Nodes {
         connections.nodes.iter().map(|(site, _)| site.clone()).collect()
     }
 
-    /// Subscribes to the set of sites that are out of service.
-    pub fn subscribe_outages(&self) -> watch::Receiver<Outages> {
-        self.outages.subscribe()
+    /// Subscribes to the states of the quorum and the sites.
+    pub fn subscribe_health(&self) -> watch::Receiver<ClusterHealth> {
+        self.health.subscribe()
+    }
+
+    /// Returns the highest feature level that the gateway has seen, which stays current. It is 0
+    /// until a node has responded.
+    pub fn shared_feature_level(&self) -> Arc<AtomicU32> {
+        self.feature_level.clone()
     }
 
     /// Checks that the cluster supports API keys. Below the required feature level, an older node
@@ -324,19 +338,23 @@ impl Nodes {
     /// Polls the cluster to keep the node connections, site outages and feature level up to date.
     /// Never returns.
     pub async fn poll_cluster(&self) {
+        let mut had_quorum = true;
         loop {
             tokio::time::sleep(POLL_INTERVAL).await;
+            let mut cluster = query_cluster(&self.client(RequestClass::Reads)).await.ok();
+            let current = cluster.as_mut().and_then(|cluster| {
+                let (outages, service) = (cluster.outages.take()?, cluster.service.clone());
+                Some(ClusterHealth { outages, service, lacks_quorum: false })
+            });
+            // One poll may fall into an election.
+            let lacks_quorum = !std::mem::replace(&mut had_quorum, current.is_some());
+            self.health.send_if_modified(|cached| {
+                let health =
+                    current.unwrap_or_else(|| ClusterHealth { lacks_quorum, ..cached.clone() });
+                std::mem::replace(cached, health) != *cached
+            });
             // If the request fails, keep the known state.
-            let Ok(mut cluster) = query_cluster(&self.client(RequestClass::Reads)).await else {
-                continue;
-            };
-            if let Some(outages) = cluster.outages.take() {
-                self.outages.send_if_modified(|cached| {
-                    let are_others = *cached != outages;
-                    *cached = outages;
-                    are_others
-                });
-            }
+            let Some(cluster) = cluster else { continue };
             *self.time_zone.lock().unwrap_or_else(PoisonError::into_inner) =
                 Some(cluster.time_zone.clone());
             let version = cluster.feature_level;

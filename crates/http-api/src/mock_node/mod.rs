@@ -352,6 +352,7 @@ impl MockNode {
                     let name = Some("Example ID".to_owned());
                     reply(&api::GetProviderResponse { name })
                 }
+                "Services/GetTicketKey" => reply(&api::TicketKey { key: vec![7; 32].into() }),
                 "SignIn/WithProvider" => query_provider(messages),
                 "Watches/Watch" if self.with_state(|seen| !seen.happened.is_empty()) => {
                     self.stream_events(messages).await

@@ -188,6 +188,15 @@ impl UserRequest {
     ) -> Result<Self, Problem> {
         let secret =
             cookie::session(state.web_app()?, headers).ok_or_else(Problem::not_signed_in)?;
+        Self::admit_session(state, secret, peer).await
+    }
+
+    /// Applies the rate limits to a request with the session `secret`.
+    pub async fn admit_session(
+        state: &AppState,
+        secret: SessionSecret,
+        peer: &RemotePeer,
+    ) -> Result<Self, Problem> {
         let _lookup = state.admit(&secret.public(), RequestClass::Writes, peer).await?;
         let context =
             RequestContext { client: state.command_client(), key: Bearer::Person(secret.clone()) };

@@ -6,7 +6,7 @@ use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 use acd::ssh_key::PublicKey;
 use client::Client;
 use softphone::SoftphoneServer;
-use tokio::sync::Semaphore;
+use tokio::sync::{Semaphore, watch};
 use upstream::channels::InboxTester;
 use upstream::crm::Crm;
 use upstream::numbers::NumberPlan;
@@ -14,8 +14,10 @@ use upstream::originals::Originals;
 use upstream::outbound::Secret;
 use upstream::service_health::ServiceRegistry;
 
+use crate::browser::cookie_upgrade::CookieUpgrade;
 use crate::browser::origin::WebAppConfig;
 use crate::browser::static_files::StaticFiles;
+use crate::browser::ticket::TicketKey;
 use crate::cluster::nodes::Nodes;
 use crate::protocol::limits::{self, RateLimiter, RequestClass};
 use crate::protocol::permits::{Permit, Permits};
@@ -53,6 +55,8 @@ pub(crate) struct AppState {
     pub numbers: NumberPlan,
     /// The web app's configuration and static files, or `None` if the web app is disabled.
     pub pages: Option<(WebAppConfig, StaticFiles)>,
+    /// `None` until a node has provided the key.
+    pub ticket_key: watch::Sender<Option<Arc<TicketKey>>>,
     pub help_page: HelpPageFn,
 }
 
@@ -66,6 +70,7 @@ impl AppState {
         services: ServiceRegistry,
     ) -> Self {
         let at_once = |most| Arc::new(Semaphore::new(most));
+        let cookie_upgrade = CookieUpgrade::new(nodes.shared_feature_level());
         Self {
             nodes,
             rate_limiter: RateLimiter::default(),
@@ -94,10 +99,12 @@ impl AppState {
             crm: Arc::new(Crm::new(lookup_secret, numbers.clone(), services.clone())),
             services,
             numbers,
-            pages: pages.map(|pages| {
+            pages: pages.map(|mut pages| {
+                pages.cookie_upgrade = cookie_upgrade;
                 let files = StaticFiles::new(&pages);
                 (pages, files)
             }),
+            ticket_key: watch::Sender::default(),
             help_page,
         }
     }

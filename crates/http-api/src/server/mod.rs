@@ -34,11 +34,11 @@ use self::request::ReadinessFn;
 pub(crate) use self::router::language_of;
 #[cfg(test)]
 pub(crate) use self::tls::Certificates;
-use crate::api::run_webhooks;
-use crate::browser::origin::WebAppConfig;
+use crate::api::{Backoff, run_webhooks};
 use crate::cluster::nodes::Nodes;
 use crate::protocol::limits::RequestClass;
 use crate::routing::{AppState, HelpPageFn};
+use crate::web_app::follow_ticket_key;
 
 /// An error that prevents the HTTP server from starting.
 #[derive(Debug, thiserror::Error)]
@@ -95,11 +95,6 @@ impl HttpServer {
         let listener = Listener::bind(listen, tls, trusted_proxies).await?;
         let nodes = Arc::new(Nodes::discover(identity, site, side, placement).await?);
         tracing::info!(%listen, pages = pages.is_some(), "HTTP server listening");
-        if let Some(domain) = pages.as_ref().and_then(WebAppConfig::domain) {
-            let why = "browsers send session cookies to every server in this domain; it should \
-                       host only gateways";
-            tracing::info!(domain, "{why}");
-        }
         let mut state = AppState::new(nodes, pages, help_page, lookup_secret, numbers, services);
         if let Some(config) = softphone {
             let listen = config.listen;
@@ -162,7 +157,8 @@ impl HttpServer {
                 tokio::time::sleep(crm.refresh_delay()).await;
             }
         });
-        tasks.spawn(run_webhooks(state.nodes.clone(), state.services.clone()));
+        tasks.spawn(run_webhooks(state.nodes.clone(), state.services.clone(), Backoff::default()));
+        tasks.spawn(follow_ticket_key(state.clone()));
         if let Some(server) = state.softphone.clone() {
             tasks.spawn(server.run());
         }

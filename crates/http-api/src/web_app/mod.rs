@@ -3,7 +3,9 @@
 
 mod actions;
 mod agent;
+mod availability;
 mod calls;
+mod cookie_sync;
 mod json;
 mod lookups;
 mod oidc;
@@ -15,12 +17,14 @@ mod state;
 mod tunnel;
 mod wallboard;
 
+pub(crate) use self::cookie_sync::follow_ticket_key;
 pub(crate) use self::session::WorkspaceSessions;
 use crate::routing::Route;
 
 pub(crate) fn routes() -> impl Iterator<Item = Route> {
     [
         sign_in::routes(),
+        cookie_sync::routes(),
         oidc::routes(),
         agent::routes(),
         softphone::routes(),

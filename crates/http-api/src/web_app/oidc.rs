@@ -30,6 +30,7 @@ use tonic::{Code, Status};
 use super::json::PrivateJson;
 use super::{calls, tunnel};
 use crate::browser::cookie;
+use crate::browser::cookie_revision::CookieChange;
 use crate::browser::origin::WebAppConfig;
 use crate::protocol::limits::{self, RequestClass};
 use crate::protocol::permits::acquire_permit;
@@ -137,6 +138,8 @@ async fn begin_binding(
         }
         Err(_) => return Err(Problem::unavailable()),
     };
+    // The return from the provider does not carry the session cookie that it replaces.
+    app.end_replaced_session(&web_app, &headers, None, &peer);
     let mut response = ok(&json!({ "then": provider }));
     cookie::set_oidc_state(&web_app, &oidc_state, response.headers_mut());
     Ok(response)
@@ -201,6 +204,7 @@ async fn oidc_callback(
     let mut response = match outcome {
         Ok(Said::Admitted(admitted)) => {
             app.set_session_cookies(&web_app, admitted, &peer, &mut cookies)?;
+            cookie::record_change(&web_app, CookieChange::Session, &headers, &mut cookies);
             if cookie::is_provider_session_left(&web_app, &headers) {
                 cookie::set_provider_session_left(&web_app, false, &mut cookies);
             }
@@ -230,10 +234,13 @@ async fn renew_session(
     let _turn = acquire_permit(&app.renewals, limits::RENEWAL_PERMIT_TIMEOUT, why).await?;
     let client_secret = web_app.client_secret().map_err(|_| Problem::unavailable())?;
     let session = session.reveal().to_owned();
-    let renew = Renew { session, refresh_token, client_secret };
+    let renew = Renew { session, refresh_token: refresh_token.clone(), client_secret };
     match tunnel::relay_via_nodes(&app.command_client(), &Wanted::Renew(renew)).await {
         Ok(Said::Admitted(admitted)) => {
             let mut cookies = HeaderMap::new();
+            if admitted.refresh_token != refresh_token {
+                cookie::record_change(&web_app, CookieChange::Update, &headers, &mut cookies);
+            }
             let person = app.set_session_cookies(&web_app, admitted, &peer, &mut cookies)?;
             let mut response = ok(&app.user_json(&web_app, &person));
             response.headers_mut().extend(cookies);
@@ -272,8 +279,11 @@ async fn sign_out_at_provider(
     let mut response = redirect(sign_out_url.as_deref().unwrap_or(SIGN_IN_PAGES[0]))?;
     // The provider is unreachable, or has no sign-out page.
     let is_left = sign_out_url.is_none_or(|url| url == web_app.url_of("/"));
-    if is_left && cookie::read_refresh_token(&web_app, &headers).is_some() {
-        cookie::set_provider_session_left(&web_app, true, response.headers_mut());
+    if cookie::read_refresh_token(&web_app, &headers).is_some() {
+        if is_left {
+            cookie::set_provider_session_left(&web_app, true, response.headers_mut());
+        }
+        cookie::record_change(&web_app, CookieChange::Update, &headers, response.headers_mut());
     }
     cookie::clear_refresh_token(&web_app, &headers, response.headers_mut());
     Ok(response)

@@ -16,6 +16,7 @@ use serde_json::{Value, json};
 use super::calls;
 use super::json::PrivateJson;
 use super::session::WorkspaceSessions;
+use crate::browser::cookie_revision::CookieChange;
 use crate::browser::origin::WebAppConfig;
 use crate::browser::{cookie, device_cookie};
 use crate::cluster::request_context::RequestContext;
@@ -111,11 +112,12 @@ async fn sign_out(
         return Err(error.into());
     }
     context.sign_out().await?;
-    if cookie::read_refresh_token(&web_app, &headers).is_none() {
-        return Ok(signed_out_response(&web_app));
-    }
-    let mut response = ok(&json!({ "then": web_app.url_of(super::oidc::SIGN_OUT_PATH) }));
+    let mut response = match cookie::read_refresh_token(&web_app, &headers) {
+        Some(_) => ok(&json!({ "then": web_app.url_of(super::oidc::SIGN_OUT_PATH) })),
+        None => no_content(),
+    };
     cookie::clear_session(&web_app, response.headers_mut());
+    cookie::record_change(&web_app, CookieChange::Session, &headers, response.headers_mut());
     Ok(response)
 }
 
@@ -146,16 +148,24 @@ impl AppState {
     /// Runs the sign-in `attempt`, waiting first if too many sign-ins are in progress. On success,
     /// sets the session cookie and adds the user to the browser's device cookie.
     async fn sign_in(
-        &self,
+        self: &Arc<Self>,
         web_app: &WebAppConfig,
         headers: &HeaderMap,
-        peer: &RemotePeer,
+        peer: &Arc<RemotePeer>,
         attempt: impl Future<Output = Result<api::SignedIn, Problem>>,
     ) -> Result<Response<Body>, Problem> {
         let why = "too many sign-ins are in progress: try again";
         let _turn = acquire_permit(&self.sign_ins, limits::SIGN_IN_PERMIT_TIMEOUT, why).await?;
         let mut cookies = HeaderMap::new();
-        let person = self.start_session(web_app, attempt.await?, peer, &mut cookies)?;
+        let signed_in = attempt.await?;
+        self.end_replaced_session(web_app, headers, Some(&signed_in.secret), peer);
+        let person = self.start_session(web_app, signed_in, peer, &mut cookies)?;
+        if cookie::read_refresh_token(web_app, headers).is_some() {
+            // The token is the previous user's, whose session at the provider remains.
+            cookie::clear_refresh_token(web_app, headers, &mut cookies);
+            cookie::set_provider_session_left(web_app, true, &mut cookies);
+        }
+        cookie::record_change(web_app, CookieChange::Session, headers, &mut cookies);
         let users = cookie::known_users(web_app, headers);
         let derive = |text: &str| self.nodes.derive_token(text);
         let users = device_cookie::add_user(users.as_deref(), &person.principal, derive);
@@ -202,6 +212,7 @@ impl AppState {
             "until": format_time(user.until_ms),
             "renewed": user.vouched,
             "gateways": web_app.gateways(),
+            "centre_address": web_app.centre_origins().first(),
             "site": self.nodes.site(),
             "softphone": self.softphone.is_some(),
             "notice": web_app.notice,
@@ -210,11 +221,4 @@ impl AppState {
             "now": format_time(now_ms()),
         })
     }
-}
-
-/// Builds the response that expires the session cookie.
-fn signed_out_response(web_app: &WebAppConfig) -> Response<Body> {
-    let mut response = no_content();
-    cookie::clear_session(web_app, response.headers_mut());
-    response
 }

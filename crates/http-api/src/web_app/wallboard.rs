@@ -6,7 +6,7 @@ use std::sync::Arc;
 use acd::rejection::Rejection;
 use axum::Extension;
 use axum::extract::State;
-use client::{ApiKey, Bearer};
+use client::ApiKey;
 use hyper::header::HeaderMap;
 use hyper::{Response, Uri};
 use proto::api::v1 as api;
@@ -18,6 +18,7 @@ use serde::Deserialize;
 
 use super::json::PrivateJson;
 use crate::browser::cookie;
+use crate::browser::cookie_revision::CookieChange;
 use crate::browser::origin::WebAppConfig;
 use crate::cluster::administration::{Idempotency, wrap_config_command};
 use crate::cluster::request_context::RequestContext;
@@ -26,9 +27,13 @@ use crate::protocol::problem::Problem;
 use crate::protocol::query::Query;
 use crate::protocol::responses::{Body, DONE, ok};
 use crate::routing::{Access, AppState, Peer, RemotePeer, Route, UserRequest, WebApp};
+use crate::views::now_ms;
 
 /// The principal that owns all wallboard keys. It has only the wallboard role.
 const WALLBOARD_PRINCIPAL: &str = "wallboards";
+/// How often a wallboard's key is copied to the other gateways again, so that their cookies do not
+/// expire: 30 days.
+const KEY_COPY_INTERVAL_MS: u64 = 30 * 24 * 3_600_000;
 
 /// The JSON body of a wallboard's sign-in request. It holds the API key from the wallboard's URL,
 /// `/wall#key=qc_…`.
@@ -51,11 +56,13 @@ async fn sign_in(
     State(state): State<Arc<AppState>>,
     WebApp(web_app): WebApp,
     Extension(peer): Peer,
+    headers: HeaderMap,
     PrivateJson(WallboardKey { key }): PrivateJson<WallboardKey>,
 ) -> Result<Response<Body>, Problem> {
     let key = ApiKey::parse(&key).ok_or_else(Problem::not_signed_in)?;
     let mut response = state.authenticate_wallboard(&web_app, &key, &peer).await?;
     cookie::set_wallboard_key(&web_app, &key, response.headers_mut());
+    cookie::record_change(&web_app, CookieChange::WallboardKey, &headers, response.headers_mut());
     Ok(response)
 }
 
@@ -64,10 +71,12 @@ async fn create_wallboard(
     WebApp(web_app): WebApp,
     Extension(peer): Peer,
     context: RequestContext,
+    headers: HeaderMap,
 ) -> Result<Response<Body>, Problem> {
     let key = context.create_wallboard_key(peer.address).await?;
     let mut response = ok(&DONE);
     cookie::set_wallboard_key(&web_app, &key, response.headers_mut());
+    cookie::record_change(&web_app, CookieChange::WallboardKey, &headers, response.headers_mut());
     Ok(response)
 }
 
@@ -80,13 +89,16 @@ async fn get_viewer(
     uri: Uri,
     headers: HeaderMap,
 ) -> Result<Response<Body>, Problem> {
-    if let Some(Bearer::Program(key)) = cookie::wallboard_credentials(&web_app, &headers) {
-        return state.serve_wallboard(&web_app, &key, &peer).await;
-    }
-    let request = UserRequest::admit(&state, &headers, &peer).await?;
-    Query::parse(uri.query(), &[])?;
-    let user = request.context.current_user().await;
-    request.finish(&state, user.map(|user| ok(&state.user_json(&web_app, &user))), &peer)
+    let mut response = if let Some(key) = cookie::wallboard_key(&web_app, &headers) {
+        state.serve_wallboard(&web_app, &key, &headers, &peer).await?
+    } else {
+        let request = UserRequest::admit(&state, &headers, &peer).await?;
+        Query::parse(uri.query(), &[])?;
+        let user = request.context.current_user().await;
+        request.finish(&state, user.map(|user| ok(&state.user_json(&web_app, &user))), &peer)?
+    };
+    cookie::clear_legacy_wallboard_key(&web_app, &headers, response.headers_mut());
+    Ok(response)
 }
 
 impl AppState {
@@ -97,17 +109,25 @@ impl AppState {
         &self,
         web_app: &WebAppConfig,
         key: &ApiKey,
+        headers: &HeaderMap,
         peer: &RemotePeer,
     ) -> Result<Response<Body>, Problem> {
         match self.authenticate_wallboard(web_app, key, peer).await {
             Err(problem) if problem.key_validity() == Some(false) => {
                 let mut response = problem.response();
-                cookie::clear_wallboard_key(web_app, response.headers_mut());
+                let cookies = response.headers_mut();
+                cookie::clear_wallboard_key(web_app, cookies);
+                cookie::record_change(web_app, CookieChange::WallboardRevoked, headers, cookies);
                 Ok(response)
             }
             // Renew the cookie, so that it never expires while the wallboard is in use.
             Ok(mut response) => {
-                cookie::set_wallboard_key(web_app, key, response.headers_mut());
+                let cookies = response.headers_mut();
+                cookie::set_wallboard_key(web_app, key, cookies);
+                let copied_ms = cookie::revision(web_app, headers).unwrap_or_default().wallboard;
+                if now_ms().saturating_sub(copied_ms) > KEY_COPY_INTERVAL_MS {
+                    cookie::record_change(web_app, CookieChange::WallboardKey, headers, cookies);
+                }
                 Ok(response)
             }
             refused => refused,

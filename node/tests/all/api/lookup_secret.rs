@@ -3,7 +3,7 @@
 use acd::roles::Role;
 use proto::api::v1::reads_client::ReadsClient;
 use proto::api::v1::services_client::ServicesClient;
-use proto::api::v1::{GetLookupSecretRequest, ListAuditRequest};
+use proto::api::v1::{GetLookupSecretRequest, GetTicketKeyRequest, ListAuditRequest};
 use tonic::Code;
 
 use super::centre::with_retry;
@@ -23,8 +23,14 @@ async fn only_admins_and_gateways_read_the_lookup_secret() {
     };
     let secret = read(ADMIN).await.unwrap();
     assert!(secret.starts_with("whsec_") && secret.len() == 50);
-    assert_eq!(read("desk").await, Ok(secret));
+    assert_eq!(read("desk").await.as_ref(), Ok(&secret));
     assert_eq!(read("olha").await, Err(Code::PermissionDenied));
+
+    let mut gateway =
+        ServicesClient::with_origin(cluster.channel(1, &cluster.identity("desk")), origin());
+    let key = gateway.get_ticket_key(GetTicketKeyRequest {}).await.unwrap().into_inner().key;
+    assert_eq!(key.len(), 32);
+    assert!(!secret.contains(&data_encoding::BASE64.encode(&key)), "CRMs cannot open tickets");
 
     let reads = ReadsClient::with_origin(cluster.channel(1, &cluster.identity(ADMIN)), origin());
     let request = ListAuditRequest { linearizable: true, ..Default::default() };

@@ -16,7 +16,7 @@ use super::agent::answer;
 use super::axe;
 use super::chromium::{Browser, SuspendGuard};
 use super::fixture::{WebFixture, start_gateway};
-use super::hostnames::start_named_gateways;
+use super::hostnames::{start_named_gateways, wait_for_cookie_sync};
 use super::page::{AxNode, Page};
 use crate::http::Gateway;
 use crate::world::{TEST_TIMEOUT, reserve_address};
@@ -123,6 +123,32 @@ fn page_fails_over_to_gateway_with_another_hostname() {
     drop(page);
     other.navigate(&lviv.web_app_url);
     other.find("heading", "On hold");
+}
+
+#[test]
+fn site_that_missed_a_change_of_user_gets_the_new_session() {
+    let centre = WebFixture::isolated("pages-users");
+    let [kyiv, lviv] = start_named_gateways(&centre.world);
+    drop(centre.onboard("board", &kyiv));
+    let page = centre.onboard("zinaida", &kyiv);
+    wait_for_cookie_sync(&page);
+    let block = |urls: &[String]| page.call("Network.setBlockedURLs", json!({ "urls": urls }));
+    page.call("Network.enable", json!({}));
+    page.call("Network.setBypassServiceWorker", json!({ "bypass": true }));
+    block(&[format!("{}/*", lviv.web_app_url)]);
+    page.open_account_menu();
+    page.click("menuitem", "Sign out");
+    page.find("heading", "Sign in");
+    centre.sign_in(&page, "board");
+    page.find("heading", "Queues");
+    page.wait_for_script("!localStorage['quorumcall.usable'].includes('lviv')");
+
+    block(&[]);
+    wait_for_cookie_sync(&page);
+    drop(kyiv);
+    page.navigate(&format!("{}/floor", lviv.web_app_url));
+    page.find("heading", "Queues");
+    assert_eq!(page.evaluate("fetch('/seat/me').then(it => it.json())")["person"], "board");
 }
 
 #[test]

@@ -9,8 +9,10 @@ use rcgen::{BasicConstraints, Certificate, CertificateParams, IsCa, Issuer, KeyP
 use rustls::pki_types::ServerName;
 use rustls::version::TLS13;
 use rustls::{ClientConfig, ClientConnection, RootCertStore};
+use serde_json::json;
 use upstream::outbound::crypto_provider;
 
+use super::page::Page;
 use crate::http::Gateway;
 use crate::world::{World, reserve_address};
 
@@ -53,6 +55,17 @@ pub fn start_named_gateways_behind(world: &World, proxy: fn(&str) -> String) -> 
         assert_trusted(&root, name, &listen);
         gateway
     })
+}
+
+/// Waits until `page` has copied its latest cookies to both named gateways, and asserts that no
+/// other host would receive any.
+pub fn wait_for_cookie_sync(page: &Page<'_>) {
+    page.wait_for_script(
+        "(([a, b]) => a?.updated > 0 && a.updated === b?.updated)(
+            Object.values(JSON.parse(localStorage['quorumcall.revisions'] ?? '{}')))",
+    );
+    let urls = ["seat/oidc", "wall"].map(|path| format!("https://blog.{DOMAIN}/{path}"));
+    assert_eq!(page.call("Network.getCookies", json!({ "urls": urls }))["cookies"], json!([]));
 }
 
 /// Asserts that a TLS client that trusts only `ca` can connect to `address` as `hostname`. Needed

@@ -52,8 +52,8 @@ fn cold_workspace_stays_within_its_transfer_budget() {
 #[ignore = "benchmark"]
 fn measure_cold_workspace_load_on_slow_link() {
     let centre = WebFixture::isolated("slow-link");
-    let [kyiv, lviv] = start_named_gateways_behind(&centre.world, proxy::start);
-    let cookies = sign_in(&centre, &lviv);
+    let [kyiv, _lviv] = start_named_gateways_behind(&centre.world, proxy::start);
+    let cookies = sign_in(&centre, &kyiv);
     let mut times = [(); 7].map(|()| {
         let load = measure_load(&centre, &kyiv, &cookies);
         println!("{load}");

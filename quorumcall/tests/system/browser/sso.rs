@@ -13,6 +13,7 @@ use rcgen::{CertifiedKey, generate_simple_self_signed};
 use serde_json::{Value, json};
 
 use super::fixture::{AGENT_QUEUES, WebFixture};
+use super::hostnames::{start_named_gateways, wait_for_cookie_sync};
 use super::page::{AxNode, Page};
 use crate::deployment::proxies::{ProxiedGateway, Proxy};
 use crate::http::Gateway;
@@ -270,6 +271,24 @@ fn queue_scoped_group_sees_only_its_queue() {
     let offered = "fetch('/v1/contacts?state=offered').then(response => response.json())
         .then(page => page.contacts.map(({contact}) => contact))";
     assert_eq!(sofia.evaluate(offered), json!(["contract-of-renewals"]));
+}
+
+/// The provider rotates refresh tokens, and revokes the session if an old one is presented.
+#[test]
+fn sso_session_is_renewed_at_another_site_after_failover() {
+    let centre = WebFixture::shared();
+    let [kyiv, _lviv] = start_named_gateways(&centre.world);
+    let _provider = Provider::start_for(&centre, &kyiv.web_app_url, reserve_address());
+    let page = centre.open_page(&format!("{}/floor/agents", kyiv.web_app_url));
+    page.click("button", "Sign in with Example ID");
+    page.find("heading", "Agents");
+    page.wait_for_script(RENEWED);
+    page.wait_for_script("navigator.serviceWorker.controller !== null");
+    wait_for_cookie_sync(&page);
+    drop(kyiv);
+    force_renewal(&page);
+    page.wait_for_script(RENEWED);
+    page.find("heading", "Agents");
 }
 
 #[test]

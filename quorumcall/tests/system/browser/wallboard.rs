@@ -5,7 +5,7 @@ use serde_json::json;
 use test_support::ClusterPermit;
 
 use super::fixture::{WebFixture, start_gateway};
-use super::hostnames::start_named_gateways;
+use super::hostnames::{start_named_gateways, wait_for_cookie_sync};
 use super::{axe, layout};
 use crate::world::reserve_address;
 
@@ -73,6 +73,7 @@ fn wallboard_fails_over_with_its_key() {
     let screen = centre.open_page(&link);
     screen.find("heading", "Parcels");
     screen.wait_for_script("navigator.serviceWorker.controller !== null");
+    wait_for_cookie_sync(&screen);
 
     drop(kyiv);
     for contact in ["parcel-1", "parcel-2"] {

@@ -23,8 +23,8 @@ const API_DESCRIPTION: &str = "HTTP API of a multi-site contact centre. If a req
      504, retry it unchanged: retries are idempotent for as long as the contact's record \
      exists. With a renewed API key, a retried `POST` enqueues the contact again.";
 const SESSION_DESCRIPTION: &str = "Session cookie of a user signed in to the gateway's web app. It allows reads and changes to \
-     agent states. The cookie is named `__Secure-qc_session` with gateways at several sites, and \
-     `qc_session` without HTTPS.";
+     agent states. The cookie is named `qc_session` without HTTPS, and `__Secure-qc_session` with \
+     gateways at several sites below feature level 7.";
 const ERROR_STATUSES: &str = "400 malformed request · 401 missing or invalid API key · 403 the key's principal lacks the \
      role · 404 not found · 408 timed out reading the body · 409 or 422 rejected, see the code · \
      410 the events are no longer retained · 429 too many requests, see `Retry-After` · 502 a \

@@ -1,5 +1,6 @@
 //! Tests of the web app's backend against a mock node.
 
+mod cookie_sync;
 mod island;
 mod resilience;
 mod roles;
@@ -128,8 +129,12 @@ impl Gateway {
 
     /// Starts a test gateway that uses the connections `nodes` to reach the mock node `node`.
     async fn with_node(node: MockNode, nodes: Nodes) -> Self {
-        let nodes = Arc::new(nodes);
         let pages = WebAppConfig::of(OWN_ORIGIN, &[OTHER_ORIGIN]).expect("good");
+        Self::with_pages(node, nodes, pages).await
+    }
+
+    async fn with_pages(node: MockNode, nodes: Nodes, pages: WebAppConfig) -> Self {
+        let nodes = Arc::new(nodes);
         let numbers = kyiv_numbers();
         let state = AppState::new(
             nodes,

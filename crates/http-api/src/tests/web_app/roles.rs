@@ -18,6 +18,8 @@ const EXPECTED_ACCESS: &str = "
     GET    /sw.js                         everybody
     POST   /seat/sign-in                  everybody
     POST   /seat/welcome                  everybody
+    POST   /seat/cookies                  everybody
+    POST   /seat/ticket                   everybody
     POST   /seat/key                      everybody
     GET    /seat/ways                     everybody
     GET    /seat/oidc                     everybody
