@@ -49,6 +49,7 @@ const EXPECTED_ROLES: &str = "
     POST   /v1/admin/channels/{channel}/test
     GET    /v1/admin/backups               viewer supervisor operator admin gateway
     POST   /v1/admin/backups/start
+    POST   /v1/admin/backups/abandon
     POST   /v1/admin/backups/secret
     POST   /v1/admin/backups/test
     POST   /v1/admin/recovery-key
@@ -59,6 +60,7 @@ const EXPECTED_ROLES: &str = "
     GET    /v1/admin/nodes                 viewer supervisor operator admin gateway
     POST   /v1/admin/join-tokens
     POST   /v1/admin/sites/{site}/rescue
+    POST   /v1/admin/sites/{site}/removal
     GET    /v1/admin/sites/{site}/drain-plan   viewer supervisor operator admin gateway
     POST   /v1/admin/sites/{site}/drain
     POST   /v1/admin/sites/{site}/return

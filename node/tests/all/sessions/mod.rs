@@ -1,6 +1,7 @@
 //! Agent sessions and ingress streams over the network, on three nodes.
 
 mod agents;
+mod availability;
 mod calls;
 mod hot_desks;
 mod ingresses;

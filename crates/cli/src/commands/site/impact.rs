@@ -304,10 +304,8 @@ impl ImpactReport {
     /// Formats the table of affected queues.
     pub(crate) fn table(&self, scenario: ImpactScenario) -> String {
         let agents_left = match scenario {
-            ImpactScenario::WithoutSite => right("LEFT"),
+            ImpactScenario::WithoutSite | ImpactScenario::Maintenance => right("LEFT"),
             ImpactScenario::WithSite => right("LEFT").machine_only(),
-            // The queues keep their agents.
-            ImpactScenario::Maintenance => return String::new(),
         };
         let mut table = Table::new([
             left("QUEUE"),
@@ -326,21 +324,28 @@ impl ImpactReport {
             let (at_site, elsewhere) = (&queue.agents_there, &queue.agents_elsewhere);
             let (free, after) = match scenario {
                 ImpactScenario::WithoutSite => (elsewhere.free, queue.load_then),
-                ImpactScenario::WithSite | ImpactScenario::Maintenance => {
+                ImpactScenario::Maintenance => (elsewhere.free + at_site.free, queue.load_now),
+                ImpactScenario::WithSite => {
                     (elsewhere.free + at_site.free + at_site.out_of_service, queue.load_back)
                 }
             };
-            let (now, then) = (format_load(queue.load_now), format_load(queue.load_then));
+            let (agents_left, free_left, then) = match scenario {
+                ImpactScenario::Maintenance => {
+                    (elsewhere.logged_in() + at_site.logged_in(), free, after)
+                }
+                _ => (elsewhere.logged_in(), elsewhere.free, queue.load_then),
+            };
+            let (now, then) = (format_load(queue.load_now), format_load(then));
             table.row([
                 queue.queue.clone(),
                 queue.waiting.to_string(),
                 queue.handled.to_string(),
                 queue.handled_there.to_string(),
                 at_site.logged_in().to_string(),
-                elsewhere.logged_in().to_string(),
+                agents_left.to_string(),
                 free.to_string(),
                 format!("{now} → {}", format_load(after)),
-                elsewhere.free.to_string(),
+                free_left.to_string(),
                 now,
                 then,
             ]);

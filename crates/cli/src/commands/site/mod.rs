@@ -9,6 +9,8 @@ mod execute;
 mod impact;
 mod overload;
 mod plan;
+mod remove;
+mod replace;
 mod wait;
 
 use std::io::Write;
@@ -59,6 +61,15 @@ pub enum SiteVerb {
     Failover(SiteFailoverArgs),
     /// Return a drained or recovering site to service.
     Return(SitePlanArgs),
+    /// Print the command with which a machine takes a site's place.
+    ///
+    /// Run it on a new machine, or on the old one after damage, a recovery or a restore. The old
+    /// node is removed once the new one has joined.
+    Replace(replace::SiteReplaceArgs),
+    /// Remove a site for good, and give its agents to another site.
+    ///
+    /// Drains the site, removes its nodes, and deletes it. Repeat the command to resume.
+    Remove(remove::SiteRemoveArgs),
 }
 
 /// Arguments of `quorumcall site show`.
@@ -142,6 +153,8 @@ impl Noun for SiteVerb {
     fn effect(&self) -> Effect {
         match self {
             Self::List(_) | Self::Show(_) => Effect::Read,
+            Self::Replace(args) => Effect::for_dry_run(args.dry_run),
+            Self::Remove(args) => Effect::for_dry_run(args.consent.dry_run),
             Self::Drain(args) => Effect::for_dry_run(args.plan.consent.dry_run),
             Self::Failover(args) => Effect::for_dry_run(args.plan.consent.dry_run),
             Self::CancelDrain(args) | Self::Return(args) => {
@@ -193,9 +206,20 @@ impl Noun for SiteVerb {
                 (plan, action, *wait)
             }
             Self::Return(plan) => (plan, SiteAction::Return, false),
+            Self::Replace(args) => return replace::run(options, args, terminal),
+            Self::Remove(args) => return remove::run(options, args, terminal, out),
         };
         execute::run_action(options, plan, action, wait, terminal, out)
     }
+}
+
+fn not_found(site: &SiteId) -> Failure {
+    Failure::new(
+        ErrorCode::NotFound,
+        tr!("site-not-found", site),
+        tr!("site-not-found-cause"),
+        tr!("site-show-not-found-remedy"),
+    )
 }
 
 #[derive(Debug, Serialize)]
@@ -226,14 +250,7 @@ impl SiteDetails {
         let freshness = status.freshness().clone();
         let island = status.islands.into_iter().find(|island| island.site == args.site.as_str());
         let row = status.sites.into_iter().find(|row| row.id == args.site.as_str());
-        let site = row.ok_or_else(|| {
-            Failure::new(
-                ErrorCode::NotFound,
-                tr!("site-not-found", site = args.site),
-                tr!("site-not-found-cause"),
-                tr!("site-show-not-found-remedy"),
-            )
-        })?;
+        let site = row.ok_or_else(|| not_found(&args.site))?;
         let progress = match site.drain {
             Some(_) => {
                 let conversation = ClusterConnection::open(options)?;
