@@ -86,7 +86,7 @@ impl Announcer {
     }
 
     pub fn announce(&self) {
-        // Only a cluster at `level::CENTRE_NAME` lists origins under the centre's name.
+        // Only a cluster at `level::SHARED_DNS_NAME` lists origins under the centre's name.
         let listing = self.directory.current().unwrap_or_default();
         let lists_centre = listing.gateways.iter().any(|it| it.centre_web_app.is_some());
         self.directory.publish_own(self.addresses(lists_centre));

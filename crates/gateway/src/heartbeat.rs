@@ -27,6 +27,7 @@ pub(crate) struct Heartbeat {
     /// Distinguishes this process from others with the same identity.
     process: u64,
     services: ServiceRegistry,
+    resources: crate::Resources,
     cluster: Client,
     /// The epoch and client of the island that the site last used.
     island: Option<(u64, Client)>,
@@ -39,6 +40,7 @@ impl Heartbeat {
         identity: Arc<Identity>,
         directory: ChannelDirectory,
         services: ServiceRegistry,
+        resources: crate::Resources,
     ) -> Result<Self, ClientError> {
         Ok(Self {
             cluster: Client::new(&identity, &[], REPORT_TIMEOUT)?,
@@ -46,6 +48,7 @@ impl Heartbeat {
             process: RandomState::new().hash_one(directory.own().site),
             directory,
             services,
+            resources,
             island: None,
             needs_relay: true,
         })
@@ -121,6 +124,7 @@ impl Heartbeat {
             centre_chat,
             process: self.process,
             services: services.collect(),
+            resources: self.resources.list(),
             stopping: false,
             feature_level: acd::level::LATEST,
             relay: self.needs_relay,

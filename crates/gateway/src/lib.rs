@@ -12,6 +12,7 @@
 //! | `channels` | the cluster's channels, and the mailboxes and bots among them |
 //! | `health`, `metrics` | readiness and Prometheus metrics |
 //! | `heartbeat` | reports of the external services' states to the cluster |
+//! | `resources` | the names, files and settings that other sites may lack |
 //! | `island` | partition detection and island mode, decided once for all services |
 
 mod acme;
@@ -26,6 +27,7 @@ mod https_certificate;
 mod island;
 mod metrics;
 mod references;
+mod resources;
 mod serve;
 
 pub use addresses::site_name;
@@ -34,5 +36,6 @@ pub use config::{
 };
 pub use error::GatewayError;
 pub use references::{References, RouteStatus};
+pub use resources::Resources;
 pub use serve::{load_identity, serve};
 pub use transcription::check_service as check_transcription_service;

@@ -66,6 +66,7 @@ pub async fn serve(
         transcription,
         metrics,
         references,
+        resources,
     } = served;
     if let Some(http) = &mut http {
         http.services = registry.clone();
@@ -134,10 +135,13 @@ pub async fn serve(
         if has_web_app {
             tasks.spawn(follower.clone().update_inboxes(registry.clone()));
         }
+        let tls = http.as_ref().and_then(|http| http.tls.as_ref());
+        tasks.spawn(resources.clone().track_centre_name(tls.map(|tls| tls.certificate.clone())));
         let heartbeat = heartbeat.insert(Heartbeat::new(
             identity.clone(),
             announcer.directory.clone(),
             registry.clone(),
+            resources.clone(),
         )?);
         let connect = |config| run_connector(config, &identity, &sides, &health);
         let answer = |http: HttpConfig| async {

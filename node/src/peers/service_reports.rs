@@ -21,6 +21,8 @@ use super::probe::{Age, age_of};
 
 /// Maximum number of processes that share a principal and a site.
 const PROCESSES_MAX: usize = 64;
+const RESOURCES_MAX: usize = 64;
+const RESOURCE_NAME_BYTES_MAX: usize = 253;
 /// The name of the PBX feature that fails while a connector is too old to ask for PINs.
 pub const CURRENT_CONNECTOR: &str = "current-connector";
 
@@ -50,6 +52,7 @@ pub struct ProcessReport {
 }
 
 struct ProcessEntry {
+    resources: Vec<api::GatewayResource>,
     age: Age,
     known_for: Age,
     has_stopped: bool,
@@ -94,6 +97,7 @@ impl ServiceReports {
         check_limit("processes of a gateway", count, PROCESSES_MAX)?;
         let age = age_of::<RT>(RT::Instant::now());
         let entry = processes.entry(report.process).or_insert_with(|| ProcessEntry {
+            resources: Vec::new(),
             age: age.clone(),
             known_for: age.clone(),
             has_stopped: false,
@@ -102,6 +106,12 @@ impl ServiceReports {
         });
         (entry.age, entry.origins) = (age, origins);
         entry.has_stopped |= report.stopping;
+        let is_valid = |resource: &&api::GatewayResource| {
+            resource.name.len() <= RESOURCE_NAME_BYTES_MAX
+                && resource.name.bytes().all(|byte| byte.is_ascii_graphic())
+        };
+        entry.resources =
+            report.resources.iter().filter(is_valid).take(RESOURCES_MAX).cloned().collect();
         // A stopping process has already closed its services.
         if !report.stopping {
             entry.services = services;
@@ -122,6 +132,16 @@ impl ServiceReports {
         all.iter()
             .map(|(key, entries)| (key.clone(), entries.values().map(report).collect()))
             .collect()
+    }
+
+    /// Returns the names, files and settings of the running gateways, with their sites.
+    pub fn resources(&self) -> Vec<(SiteId, api::GatewayResource)> {
+        let all = self.lock_current();
+        let listed = all.iter().flat_map(|((site, _), entries)| {
+            let running = entries.values().filter(|entry| !entry.has_stopped);
+            running.flat_map(|entry| &entry.resources).map(|it| (site.clone(), it.clone()))
+        });
+        listed.collect()
     }
 
     /// Discards the heartbeats of a retired gateway.

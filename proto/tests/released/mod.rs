@@ -261,7 +261,7 @@ fn new_enum_values_require_later_feature_level() {
     since_level_6.retain(|value| value != "11 SERVICE_KIND_INBOX_ROUTING");
     // And this one only from `level::SITE_TRUNKS`.
     since_level_6.retain(|value| value != "16 SERVICE_KIND_SITE_TRUNK");
-    // And this one only from `level::CENTRE_NAME`.
+    // And this one only from `level::SHARED_DNS_NAME`.
     since_level_6.retain(|value| value != "31 SERVICE_KIND_HTTPS_NAME");
     assert_eq!(since_level_6, [gated_from_level_7, history_from_level_7].concat());
 }

@@ -59,7 +59,7 @@ impl ServiceKind {
     pub fn level(self) -> u32 {
         match self {
             Self::InboxRouting => crate::level::RELIABLE_INTAKE,
-            Self::HttpsName => crate::level::CENTRE_NAME,
+            Self::HttpsName => crate::level::SHARED_DNS_NAME,
             Self::SiteTrunk => crate::level::SITE_TRUNKS,
             _ => crate::level::SERVICE_HEALTH,
         }

@@ -70,6 +70,8 @@ pub struct ServicesConfig {
     /// The sites and queues named in `gateway.toml`. The gateway checks that they exist in the
     /// cluster.
     pub references: References,
+    /// The names, files and settings that other sites may lack.
+    pub resources: crate::Resources,
 }
 
 /// An error loading `gateway.toml`.
@@ -291,11 +293,12 @@ impl ServicesConfig {
                 locate(Some(name), i18n::reword_parser_error(&message))
             }
         })?;
-        Self::from_toml(written, path, &|what| {
+        let config = Self::from_toml(written, path, &|what| {
             // Validation errors quote the settings concerned, as `table.key` or [table].
             let keys: Vec<_> = what.split(['`', '[', ']']).skip(1).step_by(2).collect();
             locate(overrides.variables_for(&keys), what)
-        })
+        })?;
+        Ok(Self { resources: crate::Resources::of_config(&text), ..config })
     }
 
     /// Checks the keys and value types of a `gateway.toml`, without reading the files that it names.
@@ -415,6 +418,7 @@ impl ServicesConfig {
             transcription,
             metrics,
             references,
+            resources: Default::default(),
         })
     }
 }

@@ -16,6 +16,7 @@ upgrade-change-recordings = If a queue records calls, the cluster keeps new reco
 upgrade-change-rescue = Callers who were lost with their PBX are called back automatically, unless their site has rescue_after = "never".
 upgrade-change-island-mode = If no site has island mode, it is enabled at the sites of `quorumcall serve`.
 upgrade-change-late-results = An outbound call or callback waits up to an hour for its disconnected connector. Without a report, an outbound call closes as lost-ingress instead of unreached.
+upgrade-change-cookies = Browsers get separate cookies for each gateway. Users stay signed in, except at gateways of release 0.1.6.
 upgrade-change-lookups = CRM lookups are signed.
 upgrade-change-centre-name = Invitation links and widgets' script lines use the centre's DNS name, and a site that had only that name is also listed under its own.
 upgrade-change-agents-work = Script answers are accepted for five minutes after wrap-up, and an erasure keeps the attachments of drafts to other customers.

@@ -69,7 +69,7 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
             let mut health = derive_health(recorded, processes, now);
             // Nodes of an earlier release cannot read a later kind.
             health.services.retain(|service| service.kind.level() <= centre.version());
-            if centre.version() < level::CENTRE_NAME {
+            if centre.version() < level::SHARED_DNS_NAME {
                 (health.centre_web_app, health.centre_chat) = (None, None);
             }
             // Until finalisation, any connector can hot-desk.

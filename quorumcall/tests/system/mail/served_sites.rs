@@ -229,7 +229,11 @@ fn chat_and_mailbox_continue_when_the_first_site_loses_power() {
             first.run("alarm list").contains("https-name-failing:main.desk.example@main")
         });
         // Both pages were opened before the other sites existed.
-        agent.wait_for_script("localStorage['quorumcall.gateways'].includes('odesa')");
+        for page in [&agent, &guide] {
+            page.wait_for_script(
+                "['lviv', 'odesa'].every(site => localStorage['quorumcall.usable'].includes(site))",
+            );
+        }
         reply(&agent, "Yes");
         assert_eq!(visitor.transcript(2)[1], "Yes");
         guide.screenshot("serve-three-sites");

@@ -68,6 +68,7 @@ fn changed_defaults(level: u32) -> Vec<&'static str> {
         tr!("upgrade-change-late-results"),
         tr!("upgrade-change-island-mode"),
         tr!("upgrade-change-lookups"),
+        tr!("upgrade-change-cookies"),
         tr!("upgrade-change-centre-name"),
         tr!("upgrade-change-blocks"),
         tr!("upgrade-change-fallback-queue"),

@@ -33,7 +33,7 @@ async fn password_sign_in_creates_session() {
     let expected = json!({
         "person": "agent", "name": "Anna \"<b>\" Шевченко", "roles": ["agent"], "supervises": null,
         "closes": null, "agent": true, "until": "2100-01-01T00:00:00.000Z", "renewed": false,
-        "softphone": true, "reads": null,
+        "softphone": true, "reads": null, "centre_address": null,
         "gateways": [OWN_ORIGIN, OTHER_ORIGIN], "site": "kyiv", "island": false, "notice": null,
     });
     assert_eq!(person, expected);
