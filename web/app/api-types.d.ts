@@ -23,6 +23,7 @@ export type Account = {
   signed_in_at: string | null
   /** Number of SSH keys. */
   ssh_keys: number
+  ssh_public_keys: SshKey[]
   /** The only SSO identity that can sign in to the account; null if the account is not bound. */
   sso: SsoBinding | null
 }
@@ -4118,6 +4119,18 @@ export type SkippedRows = {
   rows: number
   /** The reason in the user's language. */
   text: string
+}
+
+/** A registered SSH public key. */
+export type SshKey = {
+  added_at: string | null
+  /** Null if the key is valid until revoked. */
+  expires_at: string | null
+  /** As `ssh-keygen -l` prints it. */
+  fingerprint: string
+  /** The type and the key, without the comment. */
+  key: string
+  name: string
 }
 
 /** A user at the OpenID provider, to whom an account is bound. */

@@ -33,7 +33,7 @@ impl Installation {
     /// Returns the installation to which `path` belongs: a site's directory, its node's directory,
     /// or a file in either.
     pub fn of(path: &Path) -> Self {
-        let path = path.canonicalize().unwrap_or_else(|_| path.to_owned());
+        let path = path.canonicalize().or_else(|_| std::path::absolute(path)).unwrap_or_default();
         // Only its owner can look into the service's directory.
         let is_site = |dir: &&Path| dir.join(SITE_SETTINGS_FILE).exists() || is_within_service(dir);
         path.ancestors().take(3).find(is_site).map_or(Self::Separate, Self::at)

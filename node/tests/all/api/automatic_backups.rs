@@ -1,11 +1,16 @@
 //! The `AutomaticBackups` service, the uploader's assignment and the backup alarms.
 
-use acd::command::Put;
+use std::fs;
+use std::path::Path;
+
+use acd::command::{Put, SiteCommand};
 use acd::features::backups::limits::KEEP_DEFAULT;
 use acd::features::backups::{BackupCommand, BackupSettings, gateway_toml_scope, secret_scope};
+use acd::ids::NodeId;
 use acd::reply::Reply;
 use acd::roles::Role;
-use node::bootstrap::CA_FILE;
+use backup::Archive;
+use node::bootstrap::{CA_FILE, RECOVERY_KEY_FILE};
 use node::identity::CertificateAuthority;
 use proto::api::v1 as api;
 use proto::api::v1::automatic_backups_client::AutomaticBackupsClient;
@@ -30,6 +35,24 @@ async fn status(cluster: &Cluster) -> api::BackupStatus {
 fn destination(destination: &str) -> BackupSettings {
     let (destination, keep_ms) = (destination.to_owned(), KEEP_DEFAULT.0);
     BackupSettings { destination, keep_ms, ..Default::default() }
+}
+
+/// Requests a backup, and waits for the report of every location.
+async fn back_up(cluster: &Cluster) -> api::BackupStatus {
+    let Reply::Revised { revision } = cluster.reply(1, ADMIN, BackupCommand::Start).await else {
+        panic!("a revision")
+    };
+    wait_for("every location has reported", async || {
+        let status = status(cluster).await;
+        let own = status.nodes.iter().map(|it| it.backups.as_ref()?.report.as_ref());
+        let mut reports = own.chain(status.off_site.iter().map(|it| it.report.as_ref()));
+        reports.all(|it| it.is_some_and(|it| it.request >= revision.0)).then(|| status.clone())
+    })
+    .await
+}
+
+fn has_problem(status: &api::BackupStatus, kind: &str) -> bool {
+    status.problems.iter().any(|problem| problem.kind == kind)
 }
 
 fn authority(cluster: &Cluster) -> CertificateAuthority {
@@ -121,11 +144,11 @@ async fn uploader_tests_the_destination_and_its_failure_is_an_alarm() {
     let uploader = status(&cluster).await.uploader.unwrap();
     let test = async || {
         let mut other = service(&cluster, uploader % 3 + 1, ADMIN);
-        let attempt =
-            async || match other.test_destination(api::TestBackupDestinationRequest {}).await {
-                Err(status) if status.code() == Code::Unavailable => None,
-                result => Some(result.map(|it| it.into_inner().node).map_err(|it| it.code())),
-            };
+        let message = api::TestBackupDestinationRequest { request: Some(request()) };
+        let attempt = async || match other.test_destination(message.clone()).await {
+            Err(status) if status.code() == Code::Unavailable => None,
+            result => Some(result.map(|it| it.into_inner().node).map_err(|it| it.code())),
+        };
         wait_for("the test has run", attempt).await
     };
     assert_eq!(test().await, Err(Code::FailedPrecondition), "no destination is set");
@@ -140,9 +163,112 @@ async fn uploader_tests_the_destination_and_its_failure_is_an_alarm() {
     cluster.reply(1, ADMIN, BackupCommand::Start).await;
     wait_until("the alarm is raised", has_alarm).await;
 
-    std::fs::create_dir(&directory).unwrap();
+    fs::create_dir(&directory).unwrap();
     assert_eq!(test().await, Ok(uploader));
     cluster.reply(1, ADMIN, BackupCommand::Start).await;
     wait_until("the alarm clears", || !has_alarm()).await;
     assert!(!status(&cluster).await.history.is_empty());
+
+    let reads = ReadsClient::with_origin(cluster.channel(1, &cluster.identity(ADMIN)), origin());
+    let query = api::ListAuditRequest { linearizable: true, ..Default::default() };
+    let audit = with_retry(async || reads.clone().list_audit(query.clone()).await).await;
+    assert_eq!(format!("{audit:?}").matches("TestDestination(").count(), 3, "{audit:?}");
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn cluster_without_the_ca_key_generates_one_for_its_backups() {
+    let options = ClusterOptions { sites: &["kyiv", "kyiv", "lviv"], ..ClusterOptions::default() };
+    let mut cluster = Cluster::bootstrap_with_options(options).await;
+    let all_have_key = async || {
+        let nodes = status(&cluster).await.nodes;
+        let holders = nodes.iter().flat_map(|it| &it.backups).filter(|it| it.has_key);
+        (holders.count() == 3).then_some(())
+    };
+    wait_for("every voter has the key", all_have_key).await;
+    let export = api::ExportRecoveryKeyRequest { request: Some(request()), reason: None };
+    let exported =
+        with_retry(async || service(&cluster, 3, ADMIN).export_key(export.clone()).await);
+    let key = exported.await.key.unwrap().value;
+
+    let saved = back_up(&cluster).await;
+    assert!(
+        saved.history[0].lacks_ca_key && has_problem(&saved, "backup-one-machine"),
+        "{saved:?}"
+    );
+    let (dir, archive) = (cluster.data(2), Archive::directory(&cluster.data(2).join("backups")));
+    let stored = archive.select(None, &mut ()).unwrap();
+    let mut reader = archive.reader(&stored, &mut ()).unwrap();
+    assert!(!reader.verify(backup::Content::All, Some(&key), &mut ()).unwrap().authority);
+
+    // The site of node 2 stays up.
+    cluster.stop(2).await;
+    let is_inactive = async || status(&cluster).await.nodes[1].is_inactive.then_some(());
+    wait_for("no backup is expected from the stopped node", is_inactive).await;
+    cluster.start(2).await;
+
+    let retire = SiteCommand::RetireNode { node: NodeId(2), fewer: true, expected: None };
+    cluster.reply(1, ADMIN, retire).await;
+    tokio::time::timeout(TEST_TIMEOUT, cluster.node(2).wait_for_failure()).await.unwrap();
+    cluster.stop(2).await;
+    assert!(archive.has_final_list(&stored.id).unwrap() && !dir.join(RECOVERY_KEY_FILE).exists());
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn uploader_keeps_up_former_destinations_and_marks_copies() {
+    let cluster = joining::bootstrap(&["kyiv"]).await;
+    let [old, new, away] = ["old", "new", "away"].map(|name| cluster.dir.path().join(name));
+    for directory in [&old, &new] {
+        fs::create_dir(directory).unwrap();
+        cluster.reply(1, ADMIN, Put::new(destination(directory.to_str().unwrap()))).await;
+        back_up(&cluster).await;
+    }
+    let stored = Archive::directory(&old).list(None).unwrap();
+    let (id, now_ms) = (&stored[0].id, cluster.node(1).state().view().centre().now().0);
+    // A restored copy, whose epoch is 7, starts to write to the current destination.
+    fs::write(new.join(format!("{id}.{}.7-1-{now_ms}.epoch", now_ms + 60_000)), "").unwrap();
+
+    cluster.grant("web", &[Role::Viewer], None).await;
+    let key = authority(&cluster).recovery_key().to_string();
+    let has_grant = || {
+        let epoch = backup::Epoch::of(cluster.node(1).state().view().centre(), now_ms);
+        let found =
+            Archive::directory(&old).read_lists(id, stored[0].taken_ms, epoch, &[&key], &mut ());
+        let lists = found.into_iter().flat_map(|it| it.lists);
+        let mut grants = lists.filter_map(|it| it.list.safeguards?.grants);
+        grants.any(|grants| grants.principals.iter().any(|it| it.id == "web"))
+    };
+    wait_until("the former destination's list has the change", has_grant).await;
+
+    fs::rename(&old, &away).unwrap();
+    back_up(&cluster).await;
+    let has_failed =
+        async || has_problem(&status(&cluster).await, "backup-former-failed").then_some(());
+    wait_for("the missing directory is a problem", has_failed).await;
+
+    // The directory returns, with backups that have outlived their retention.
+    for (second, backup) in stored.iter().enumerate() {
+        let name = Path::new(&backup.url).file_name().unwrap();
+        let expired = format!("20200101T00000{second}.000Z-{id}.qc.manifest");
+        fs::rename(away.join(name), away.join(expired)).unwrap();
+    }
+    fs::rename(&away, &old).unwrap();
+    back_up(&cluster).await;
+    let is_finished = async || status(&cluster).await.former.is_empty().then_some(());
+    wait_for("the former destination is finished", is_finished).await;
+    let mut left = fs::read_dir(&old).unwrap().map(|entry| entry.unwrap().path());
+    assert!(left.all(|path| path.read_dir().is_ok_and(|mut files| files.next().is_none())));
+
+    wait_until("the copy is marked", || new.join(format!("{id}.7.copy")).exists()).await;
+
+    cluster.reply(1, ADMIN, BackupCommand::DeleteDestination { expected: None }).await;
+    let is_kept_up = async || {
+        let former = status(&cluster).await.former.pop()?;
+        (former.report?.list_ms? > former.since_ms).then_some(())
+    };
+    wait_for("the removed destination has a later list", is_kept_up).await;
+    let settings = Box::new(destination(new.to_str().unwrap()));
+    cluster.reply(1, ADMIN, BackupCommand::AbandonDestination { settings }).await;
+    let archive = Archive::directory(&new);
+    wait_until("its list is final", || archive.has_final_list(id).unwrap()).await;
+    assert!(!archive.list(None).unwrap().is_empty());
 }
