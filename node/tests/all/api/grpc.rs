@@ -16,7 +16,7 @@ use tonic::Code;
 use super::centre::*;
 use crate::common::*;
 
-const SERVICES: [&str; 43] = [
+const SERVICES: [&str; 44] = [
     "grpc.health.v1.Health",
     "grpc.reflection.v1.ServerReflection",
     "quorumcall.api.v1.Administration",
