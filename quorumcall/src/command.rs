@@ -204,6 +204,7 @@ pub fn run(arguments: Vec<OsString>, out: &mut impl Write, err: &mut impl Write)
         }
     };
     program.options.set_process_language();
+    select_installation(&program);
     let Command::Ssh(SshVerb::Enter { ticket, socket }) = &program.command else {
         return dispatch(program, out, err);
     };
@@ -214,6 +215,21 @@ pub fn run(arguments: Vec<OsString>, out: &mut impl Write, err: &mut impl Write)
     let code = run_for_ssh_user(session.clone(), requested_args, out, err);
     session.leave();
     code
+}
+
+/// Selects the installation whose commands the remedies name.
+fn select_installation(program: &CommandLine) {
+    match &program.command {
+        // `serve` selects its own directory, and a gateway that runs by itself has none.
+        Command::Serve(_) | Command::Gateway(GatewayVerb::Run { .. }) => {}
+        // Only an ordinary user's site has this socket. Its login account cannot see the directory.
+        Command::Ssh(SshVerb::Enter { socket, .. })
+            if socket.as_os_str() == node::ssh_login::USER_SOCKET =>
+        {
+            i18n::Installation::Serve("DIR".into()).select();
+        }
+        _ => program.options.installation().select(),
+    }
 }
 
 /// Runs a command for a user logged in over SSH.

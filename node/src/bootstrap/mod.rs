@@ -46,6 +46,8 @@ pub const IDENTITY_FILE: &str = "node.identity";
 pub const P256_FILE: &str = "node-p256.identity";
 /// File name of the CA certificate and key on a voter.
 pub const CA_FILE: &str = "authority.pem";
+/// The file with a generated recovery key, on the voters of a cluster whose CA key is offline.
+pub const RECOVERY_KEY_FILE: &str = "recovery.key";
 /// File name of the first operator's identity.
 pub const OPERATOR_FILE: &str = "operator.identity";
 /// File name of the identity of the directory's owner, which the node maintains.

@@ -54,6 +54,7 @@ pub struct Daemon {
     log: FileLog<TokioRuntime>,
     metrics: Option<Endpoint>,
     background_tasks: Vec<JoinHandle<()>>,
+    scheduler: Arc<backups::Scheduler>,
 }
 
 /// The final state of a stopped node.
@@ -166,10 +167,14 @@ impl Daemon {
         })
         .await?;
         let leader_changes = Arc::new(Counter::default());
-        let scheduler =
-            backups::Scheduler::new(node.clone(), secret_store, data.clone(), backups_dir);
+        let scheduler = Arc::new(backups::Scheduler::new(
+            node.clone(),
+            secret_store,
+            data.clone(),
+            backups_dir,
+        ));
         let mut background_tasks = vec![
-            TokioRuntime::spawn(backups::run(scheduler)),
+            TokioRuntime::spawn(backups::run(scheduler.clone())),
             TokioRuntime::spawn(identity_files::maintain(node.clone(), dir, listen)),
             TokioRuntime::spawn(upkeep::log_leader_changes(node.clone(), leader_changes.clone())),
             TokioRuntime::spawn(upkeep::save_durable_position(node.clone(), log.clone())),
@@ -194,7 +199,7 @@ impl Daemon {
             background_tasks.push(TokioRuntime::spawn(refresh));
             MetricSources { node, log, leader_changes, resilience, info }.publish(endpoint);
         }
-        Ok(Self { node, log, metrics: endpoint, background_tasks })
+        Ok(Self { node, log, metrics: endpoint, background_tasks, scheduler })
     }
 
     /// Returns the bound metrics address, including the assigned port if port 0 was configured.
@@ -215,6 +220,9 @@ impl Daemon {
             task.abort();
         }
         upkeep::store_durable_position(&self.log).await;
+        if self.node.peer_probes().is_reported_removed() {
+            backups::on_removed(self.scheduler).await;
+        }
         let view = self.node.state().view();
         let applied = view.applied().map_or(0, |id| id.index);
         FinalState { applied, state_hash: view.centre().state_hash(), leader }

@@ -408,7 +408,10 @@ impl<RT: AsyncRuntime> Peer for PeerService<RT> {
             RT::spawn_blocking(move || secret_store.authority()).await.map_err(error_status)?;
         let loaded = loaded.map_err(|_| error_status("the CA key cannot be read on this node"))?;
         let pem = loaded.map_or_else(Vec::new, |ca| ca.to_pem().into_bytes());
-        Ok(Response::new(v1::FetchAuthorityResponse { pem: pem.into() }))
+        let secret_store = self.secret_store.clone();
+        let generated = RT::spawn_blocking(move || secret_store.generated_key().ok().flatten());
+        let recovery_key = generated.await.map_err(error_status)?.map(|key| key.to_string());
+        Ok(Response::new(v1::FetchAuthorityResponse { pem: pem.into(), recovery_key }))
     }
 
     async fn renew(

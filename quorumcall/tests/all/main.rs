@@ -44,6 +44,7 @@ mod restore;
 mod roles;
 mod serve;
 mod serve_admin;
+mod serve_lifecycle;
 mod serve_restore;
 mod site_removal;
 mod start;

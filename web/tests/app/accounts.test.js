@@ -35,7 +35,7 @@ test('a user with only group roles is listed among the people', () => {
 
 test('SSH keys belong to accounts with a role in the console', () => {
   assert.deepEqual(
-    sshKeyOwners({principals}, accounts).map(({principal}) => principal),
+    sshKeyOwners(config, accounts).map(({principal}) => principal),
     ['bi', 'root'],
   )
 })

@@ -23,7 +23,7 @@ fn owner_has_the_roles_that_its_node_implies() {
         (NodeRole::Learner, Roles::of(&[Viewer])),
         (NodeRole::Voter, all),
     ] {
-        s.apply_ok("olena", SiteCommand::SetNodeRole { node, role, expected: None });
+        s.apply_ok("olena", SiteCommand::SetNodeRole { node, role, fewer: true, expected: None });
         assert_eq!(s.centre.roles_of(&principal(OWNER)), roles, "{role:?}");
     }
     s.apply_ok(OWNER, drain("dnipro"));

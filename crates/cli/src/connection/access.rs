@@ -81,6 +81,12 @@ impl Options {
         self.access_in(&Environment::read_process_env())
     }
 
+    /// Returns the installation to which the selected identity belongs, or else this machine's.
+    pub fn installation(&self) -> i18n::Installation {
+        let identity = self.resolve_access().map(|access| access.identity);
+        i18n::Installation::detect(&identity.unwrap_or_default())
+    }
+
     pub(crate) fn access_in(&self, environment: &Environment) -> Result<Access, Failure> {
         let Self { identity, context, endpoints, .. } = self;
         let by_identity = |identity: &PathBuf| Access {

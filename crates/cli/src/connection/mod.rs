@@ -176,7 +176,7 @@ impl Drop for ClusterConnection {
     }
 }
 
-fn configuration_failure(error: ReadError) -> Failure {
+pub(crate) fn configuration_failure(error: ReadError) -> Failure {
     match error {
         ReadError::Request(error) => Failure::from(error),
         ReadError::Malformed(what) => missing_field_failure(what),

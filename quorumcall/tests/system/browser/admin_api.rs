@@ -163,6 +163,7 @@ fn nodes_reject_administration_by_other_roles() {
         ("webhooks/crm/remove", &json!({ "revision": 0, "reason": "test" })),
         ("erasures", &json!({ "customer": "+380441234567", "revision": 0, "reason": "test" })),
         ("backups/secret", &json!({ "secret": "test", "revision": 0, "reason": "test" })),
+        ("backups/abandon", &json!({ "destination": "/mnt/old", "reason": "test" })),
         ("backups/test", &json!({})),
         ("recovery-key", &json!({})),
         ("recovery-key/confirm", &json!({ "fingerprint": "0" })),

@@ -119,7 +119,7 @@ pub(in crate::api) fn with_sites(
     let sites = board.site_rows_within(scope).into_iter().map(|row| {
         let agents_at = agents_at.remove(row.site.id()).unwrap_or_default();
         let rolling = rolling::of_site(window, scope, row.site);
-        let usage = row.site.drain.and_then(|_| board.server_use(row.site.id()));
+        let usage = row.site.drain.and_then(|it| board.server_use(row.site.id(), it.has_pbx));
         let drain_work = usage.map(|it| it.offered + it.talking + it.wrapping_up);
         api::SiteStatus { drain_work, ..site_status(row, rolling, agents_at) }
     });

@@ -68,7 +68,9 @@ export function addSshKey(owners, accounts) {
     async apply({form, reason}) {
       const body = {key: inputValue(form, 'key'), days: Number(inputValue(form, 'days')) || null, revision, reason}
       await change('POST', `${accountPath(inputValue(form, 'principal'))}/ssh-keys`, body).catch(error => {
-        throw error instanceof ApiError && error.code === 'invalid-ssh-key' ? new FieldError('key', error.message) : error
+        throw error instanceof ApiError && error.code === 'invalid-ssh-key'
+          ? new FieldError('key', error.message)
+          : error
       })
     },
   })
@@ -125,7 +127,12 @@ export function sshKeyTable(onRevoke) {
             h('small', {class: 'hide-sm'}, key.fingerprint),
           ),
       },
-      {id: 'account', label: t('admin-account'), sortBy: key => key.account.principal, cell: key => key.account.principal},
+      {
+        id: 'account',
+        label: t('admin-account'),
+        sortBy: key => key.account.principal,
+        cell: key => key.account.principal,
+      },
       {id: 'added', label: t('admin-created'), class: 'hide-sm', cell: key => formatDate(key.added_at)},
       {id: 'expires', label: t('admin-expires'), class: 'hide-sm', cell: expiry},
       {id: 'revoke', label: t('admin-actions'), numeric: true, cell: revoke},

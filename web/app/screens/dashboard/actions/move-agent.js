@@ -103,8 +103,7 @@ export async function moveAgent(context, id) {
   let agent = await readAgent(id)
   // A supervisor who has only borrowed the agent cannot keep them.
   const canKeep =
-    managesPermanently(user.closes, agent) ||
-    live.current.queues.some(({queue}) => hasQueue(user.closes, queue))
+    managesPermanently(user.closes, agent) || live.current.queues.some(({queue}) => hasQueue(user.closes, queue))
   const duration = durationFields(MOVE_MINUTES, canKeep ? [{value: PERMANENT, label: t('dashboard-permanently')}] : [])
   const placement = h('div', {class: 'stack'}, ...placementFields(context, agent, false))
   let isPermanent = false

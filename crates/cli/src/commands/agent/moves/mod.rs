@@ -59,8 +59,7 @@ pub struct AgentMoveArgs {
         conflicts_with = "to"
     )]
     pub serve: Vec<Assignment>,
-    /// Site to which the agents are attributed in reports. They still work at the site where they
-    /// log in.
+    /// New home site, at which the agents work for routing, drains and reports.
     #[arg(long, value_name = "SITE", value_parser = parse_site)]
     pub to_site: Option<SiteId>,
     /// Duration (1s to 400d) or end time (18:00, 'tomorrow 8:00', 2027-02-01T12:00). Default:
