@@ -117,6 +117,15 @@ class Operator:
         options = ["--identity", str(self.identity), "--timeout", f"{TIMEOUT_SECONDS}s"]
         return run("", BINARY, *shlex.split(command), *arguments, *options)
 
+    def wait_for_automatic_backups(self) -> None:
+        """Waits until every node has a backup. Call it before any `snapshot now`."""
+
+        def has_backups() -> bool:
+            nodes = json.loads(self.run("snapshot status -o json"))["nodes"]
+            return bool(nodes) and all(node["backups"]["newest_ms"] for node in nodes)
+
+        wait_for("every node's automatic backup", has_backups)
+
     def voters(self) -> dict[str, int]:
         """Waits for a healthy cluster, and returns the voters' node ids by address."""
         nodes = json.loads(self.run("node wait -o json"))["nodes"]

@@ -129,6 +129,7 @@ class PlaybookTest(unittest.TestCase):
         step(f"all {len(acknowledged)} acknowledged contacts are queued")
 
         step("all hosts and the identity are lost, and one node's automatic backups restore the cluster")
+        operator.wait_for_automatic_backups()
         (self.directory / "key").write_text(operator.run("snapshot key"))
         operator.run("snapshot now")
         kyiv.run("systemctl stop quorumcall-node; mv /var/lib/quorumcall/backups /mnt/")

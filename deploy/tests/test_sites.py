@@ -189,6 +189,7 @@ class SitesTest(unittest.TestCase):
         self.assertTrue(report["backups"]["last_restore_check"])
 
         step("the nodes back up to their volumes, and to a mounted directory")
+        self.operator.wait_for_automatic_backups()
         (self.directory / "centre.toml").write_text(f'{CENTRE.read_text()}\n[backup]\ndestination = "{SHARE}"\n')
         self.operator.run("apply --yes --reason test -f", self.directory / "centre.toml")
         self.operator.run("snapshot now")

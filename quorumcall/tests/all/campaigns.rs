@@ -265,7 +265,10 @@ fn erasure_and_do_not_call_survive_a_restore_that_pauses_the_campaign() {
     centre.ok(ADMIN, "dnc import registry registry.csv");
     centre.ok(ADMIN, "dnc add 0671234567");
     centre.ok(ADMIN, "snapshot save backup.qc --without-authority --clear-text");
-    centre.ok(ADMIN, "customer erase 0671234567 --yes --reason request --erased erased.txt");
+    centre.ok(
+        ADMIN,
+        "customer erase 0671234567 --yes --reason request --erased erased.txt --clear-text",
+    );
     let check = |centre: &Centre, status: &str| {
         assert_eq!(centre.campaign()["status"], status);
         let csv = centre.ok(ADMIN, "campaign export spring -");

@@ -160,8 +160,8 @@ fn encrypted_backup_needs_no_ca_key() {
         q snapshot save b.qc --encrypt --without-authority --passphrase-file p 2>warnings
         test -z "$(grep warning warnings)"
         fails 'protect nothing' q snapshot save c.qc --clear-text --without-authority --passphrase-file p
-        fails --clear-text "$PROGRAM" --timeout 2s snapshot save c.qc
-        test ! -e c.qc
+        q snapshot save c.qc
+        q snapshot inspect c.qc --passphrase-file kyiv/recovery.key
         "#,
     );
 }

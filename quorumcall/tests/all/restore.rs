@@ -43,6 +43,15 @@ fn interactive_restore_prompts_for_erased_customers() {
 }
 
 #[test]
+fn list_can_be_named_at_the_prompt() {
+    let mut pane = open_restore_shell("file");
+    pane.press("echo '# nobody' >later.txt; $RESTORE; echo code $?\r");
+    pane.answer_prompt(PROMPT, "later.txt\r");
+    let text = pane.wait_for_text(&["code 0"]);
+    assert!(text.contains("taken from later.txt") && !text.contains(WARNING), "{text}");
+}
+
+#[test]
 fn restore_does_not_prompt_scripts_or_when_list_given() {
     for (name, line, is_accepted) in [
         ("script", "sh -c '$RESTORE; echo code $?'\r", false),

@@ -137,7 +137,7 @@ impl LocalCluster {
         Ok(cluster)
     }
 
-    /// Gives every node the CA key, without which nodes take no backups.
+    /// Gives every node the CA key, so that its backups include it.
     pub fn install_ca_key(&self) -> Result<(), LocalError> {
         self.nodes().try_for_each(|node| {
             let path = self.data_dir(node).join("authority.pem");

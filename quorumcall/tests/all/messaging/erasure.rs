@@ -127,15 +127,19 @@ async fn erased_messages_leave_every_site_and_others_survive_a_restore() {
     let plan = || operator.run_ok(&["customer", "erase", "+380441234567", "--dry-run"]);
     assert!(!plan().contains("on the PBX is NOT ERASED"));
 
-    // All disks are lost, and the backup predates the erasure.
+    // All disks are lost, and the backup predates the erasure. The list has a generated key.
+    let key = cluster.dir().join("recovery.key");
+    fs::write(&key, operator.run_ok(&["snapshot", "key"])).expect("writable");
     cluster.nodes().for_each(|node| cluster.kill(node));
     let data = cluster.data_dir(1);
     fs::remove_dir_all(&data).expect("removable");
     let mut restore = Command::new(quorumcall_binary());
     restore.args(["node", "restore", &backup, "--site", "kyiv", "--profile", "metro"]);
     restore.args(["--listen", cluster.endpoint(1).expect("a node"), "--authority", &ca]);
+    restore.arg("--erased-passphrase-file").arg(&key);
     let output = restore.args(["--erased", &erased, "--data"]).arg(&data).output();
     assert!(output.as_ref().is_ok_and(|output| output.status.success()), "{output:?}");
+    assert_eq!(fs::read(data.join("recovery.key")).ok(), fs::read(&key).ok());
     wait_until_erased(&data);
     cluster.start(1).expect("the node starts");
     let notice = "Restored from a backup: this conversation may already have been answered.";

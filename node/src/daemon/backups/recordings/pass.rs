@@ -122,7 +122,7 @@ impl<'a> Pass<'a> {
         if archived.is_empty() && held.is_empty() {
             return Ok(self.objects.remove_day(day)?);
         }
-        let names = held.iter().map(|(key, _)| self.objects.name_of(key));
+        let names = held.keys().map(|key| self.objects.name_of(key));
         let names = names.filter(|name| is_sampled && archived.contains_key(name));
         let sample = names.min_by_key(|name| self.draw(*name));
         for (key, has_transcript) in held.into_iter().rev() {

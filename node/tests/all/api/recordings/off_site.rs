@@ -71,4 +71,16 @@ async fn lost_parts_return_from_the_destination_and_erased_ones_leave_it() {
     store.apply(BackupCommand::Start).await;
     wait_until("the erased part is deleted", || counts() == [1, 0, 1, 0]).await;
     assert_eq!(modified(), uploaded, "a part is uploaded once");
+
+    let audio = files(".wav").remove(0);
+    fs::write(&audio, "damaged").unwrap();
+    store.apply(BackupCommand::Start).await;
+    let is_replaced = || fs::metadata(&audio).is_ok_and(|it| it.len() > kept.bytes);
+    wait_until("the damaged copy is replaced", is_replaced).await;
+    wait_until("the status counts the part", || {
+        let view = store.0.cluster.node(1).state().view();
+        let report = view.centre().off_site_backups().and_then(|it| it.report.as_ref());
+        report.and_then(|it| it.recordings.as_ref()).is_some_and(|it| it.parts == 1)
+    })
+    .await;
 }

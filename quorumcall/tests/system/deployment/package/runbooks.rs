@@ -1,6 +1,6 @@
 //! The runbooks' commands that need the package's units and users.
 
-use super::Machine;
+use super::{Machine, wait_for};
 use crate::deployment::s3::storage::{ACCESS_KEY, ObjectStorage, SECRET_KEY, in_network_of};
 
 const REFERENCE: &str = include_str!("../../../../../docs/reference/backups.md");
@@ -37,8 +37,14 @@ pub(super) fn back_up_and_diagnose(machine: &Machine) {
     machine.wait_for_leader_pid();
 }
 
-/// Checks that the node in `data` can back up to its own directory and to `/mnt`, in its sandbox.
+/// Checks that the node in `data` backs itself up without an option or a command, and can back up to
+/// `/mnt` from its sandbox.
 pub(super) fn back_up_automatically(machine: &Machine, data: &str) {
+    // The alarm follows the first backup.
+    let status = format!("quorumcall --identity {data}/operator.identity snapshot status -o json");
+    wait_for("automatic backup", || {
+        machine.run(&status).contains("backup-one-machine").then_some(())
+    });
     machine.run(&format!(
         "cd $(mktemp -d)
          export QUORUMCALL_IDENTITY={data}/operator.identity
