@@ -2,6 +2,7 @@
 
 mod chat_replies;
 mod ingestion;
+pub mod internet;
 mod login;
 mod privacy;
 mod replies;

@@ -1,114 +1,24 @@
 //! Sites of `quorumcall serve --domain`, each on its own host, with certificates from Pebble.
 
 use std::fs;
-use std::net::{IpAddr, TcpStream};
 use std::process::Command;
 
-use phone_lab::{Host, network};
-use serde_json::json;
+use phone_lab::network;
 
 use super::PASSWORD;
-use super::servers::MailServers;
+use super::internet::{ACME, DOMAIN, Internet, SERVICES};
 use crate::browser::agent::answer;
 use crate::browser::chromium::Browser;
 use crate::browser::messaging::chat::widget::{agent_transcript, reply};
 use crate::browser::page::Page;
 use crate::browser::serve::{accept_invitation, add_channel, open_test_chat, open_workspace};
-use crate::common::served_site::{ServedSite, printed_link};
-use crate::orchestrated::Process;
-use crate::world::{expect_success, wait_until};
+use crate::common::served_site::printed_link;
+use crate::world::wait_until;
 
-/// The address at which the hosts reach Pebble and the mail servers.
-const SERVICES: &str = "10.0.0.1";
-const ACME: [&str; 2] = ["--acme-directory", "https://10.0.0.1:14000/dir"];
-const DOMAIN: [&str; 2] = ["--domain", "desk.example"];
 /// The first site has no name of its own, and the CA reaches only that site under the centre's.
 const HOSTS: &str = "127.0.0.1 localhost wrong.example\n10.0.1.2 desk.example\n10.0.2.2 lviv.desk.example\n10.0.3.2 odesa.desk.example\n";
 
-struct Internet {
-    mail: MailServers,
-    pebble: Process,
-}
-
 impl Internet {
-    fn start(certificate_lifetime_s: u32) -> Self {
-        test_support::require_program("pebble", "pebble");
-        let mail = MailServers::start();
-        network::route_hosts(SERVICES.parse::<IpAddr>().unwrap());
-        // The test has its own mount namespace.
-        fs::write(mail.path("hosts"), HOSTS).unwrap();
-        expect_success(
-            Command::new("mount")
-                .arg("--bind")
-                .arg(mail.path("hosts"))
-                .arg("/etc/hosts")
-                .output()
-                .unwrap(),
-        );
-        let config = json!({ "pebble": {
-            "listenAddress": "127.0.0.1:14000",
-            "managementListenAddress": "127.0.0.1:15000",
-            "certificate": mail.path("server.pem"),
-            "privateKey": mail.path("server.key"),
-            "httpPort": 80,
-            "certificateValidityPeriod": certificate_lifetime_s,
-        } });
-        fs::write(mail.path("pebble.json"), config.to_string()).unwrap();
-        let internet = Self { pebble: Self::start_pebble(&mail), mail };
-        fs::write(
-            internet.mail.path("root.pem"),
-            internet.curl("ca.pem", &["https://127.0.0.1:15000/roots/0"]),
-        )
-        .unwrap();
-        internet
-    }
-
-    /// Pebble starts without accounts.
-    fn start_pebble(mail: &MailServers) -> Process {
-        let mut pebble = Command::new("pebble");
-        // By default, Pebble delays validations and rejects valid nonces at random.
-        pebble.env_clear().envs([("PEBBLE_VA_NOSLEEP", "1"), ("PEBBLE_WFE_NONCEREJECT", "0")]);
-        let pebble = Process::spawn(
-            pebble.arg("-config").arg(mail.path("pebble.json")),
-            mail.path("pebble.log"),
-        );
-        wait_until("Pebble", || {
-            [14000, 15000].iter().all(|port| TcpStream::connect(("127.0.0.1", *port)).is_ok())
-        });
-        pebble
-    }
-
-    fn curl(&self, trusted: &str, args: &[&str]) -> String {
-        expect_success(
-            Command::new("curl")
-                .env_clear()
-                .args(["-fsSL", "--cacert"])
-                .arg(self.mail.path(trusted))
-                .args(args)
-                .output()
-                .unwrap(),
-        )
-    }
-
-    /// Returns the serial number of the certificate that `url` presents, after verifying it.
-    fn serial(&self, url: &str) -> String {
-        self.serial_with(&[url])
-    }
-
-    fn serial_with(&self, args: &[&str]) -> String {
-        let chain = self.curl("root.pem", &[&["-o", "/dev/null", "-w", "%{certs}"], args].concat());
-        chain.lines().find(|line| line.starts_with("Serial Number")).unwrap().to_owned()
-    }
-
-    fn add_site(&self) -> (Host, ServedSite) {
-        let (host, mut site) = (Host::start(), ServedSite::new());
-        let mut wrapper = host.command("env");
-        wrapper.arg(format!("QUORUMCALL_EXTRA_CA_FILE={}", self.mail.path("ca.pem").display()));
-        site.wrapper =
-            [wrapper.get_program()].into_iter().chain(wrapper.get_args()).map(Into::into).collect();
-        (host, site)
-    }
-
     /// Sends a customer's mail, and waits for the mailbox's automatic reply.
     fn expect_acknowledgement(&self, customer: &str) {
         let from = format!("{customer}@customer.test");
@@ -123,7 +33,7 @@ impl Internet {
 #[test]
 fn certificate_is_obtained_and_renewed() {
     network::run_isolated(async || {
-        let internet = Internet::start(60);
+        let internet = Internet::start(HOSTS, 60);
         let (_host, site) = internet.add_site();
         let misdirected = site.spawn(&[["--domain", "wrong.example"], ACME].concat());
         misdirected.wait_for_log("connection refused");
@@ -152,7 +62,7 @@ fn certificate_is_obtained_and_renewed() {
 #[test]
 fn chat_and_mailbox_continue_when_the_first_site_loses_power() {
     network::run_isolated_alone(async || {
-        let internet = Internet::start(90 * 86_400);
+        let internet = Internet::start(HOSTS, 90 * 86_400);
         let [(first_host, first), lviv, odesa] = [(); 3].map(|()| internet.add_site());
         first.start(&[]).stop();
         let process = first

@@ -1,6 +1,7 @@
 //! Connecting an Asterisk: the demo, FreePBX, softphones and credentials.
 
 mod demo;
+mod equal_sites;
 mod freepbx;
 mod migration;
 mod password;

@@ -17,7 +17,7 @@ use crate::phones::softphone::laptop::wav_file;
 use crate::phones::softphone::tab::Tab;
 
 /// Puts an `asterisk` on the site's path that reports its directories as seen outside its chroot.
-fn install_console(site: &mut ServedSite, asterisk: &Asterisk) {
+pub(super) fn install_console(site: &mut ServedSite, asterisk: &Asterisk) {
     let (config, program) = (asterisk.config_dir(), site.home.path().join("asterisk"));
     let script = format!(
         "#!/bin/sh\n{}/asterisk \"$@\" | sed -E 's#(Configuration directory:).*#\\1 {}#; s#(Spool directory:).*#\\1 {}#'\n",
