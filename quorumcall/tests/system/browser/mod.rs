@@ -19,7 +19,7 @@ mod campaigns;
 pub mod chromium;
 mod config_api;
 mod controls;
-mod conversations;
+pub mod conversations;
 mod crm;
 mod customer_requests;
 mod dashboards;

@@ -13,7 +13,8 @@ use serde_json::{Value, json};
 use self::machine::Machine;
 use crate::browser::agent::answer;
 use crate::browser::chromium::Browser;
-use crate::browser::messaging::chat::widget::{ROOT, Widget, agent_transcript, reply};
+use crate::browser::conversations::wait_for_transcript;
+use crate::browser::messaging::chat::widget::{ROOT, Widget, reply};
 use crate::browser::page::Page;
 use crate::mail::internet::{ACME, DOMAIN, Internet, SERVICES, replace_system_file};
 use crate::orchestrated::Process;
@@ -176,7 +177,7 @@ async fn serve_customers(internet: &Internet, entry: &Machine, desk: &Machine) {
     answer(&agent);
     reply(&agent, "Yes");
     assert_eq!(visitor.transcript(2), ["Are you open?", "Yes"]);
-    assert_eq!(agent_transcript(&agent, 2), ["Are you open?", "Yes"]);
+    wait_for_transcript(&agent, &["Are you open?", "Yes"]);
     agent.click("button", "End chat");
     agent.click("button", "Complete");
 
@@ -222,7 +223,7 @@ fn every_machine_is_lost_and_replaced_in_turn() {
             assert_eq!(voters(&json(&quorumcall.run("cluster status -o json"))), [4, 5, 6]);
             let contacts =
                 json(&quorumcall.run("report contacts --from 1h --counted-as answered -o json"));
-            assert_eq!(contacts["rows"].as_array().map(Vec::len), Some(6), "{contacts}");
+            assert_eq!(contacts["contacts"].as_array().map(Vec::len), Some(6), "{contacts}");
             let audit = ssh(&internet, site, "audit list");
             assert_eq!(audit.matches("agent move").count(), 3, "{audit}");
         }
