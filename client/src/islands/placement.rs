@@ -86,8 +86,8 @@ impl PlacementTracker {
             lag_ms >= STALL_THRESHOLD_MS || node.silent_ms >= UNRESPONSIVE_THRESHOLD_MS
         };
         let is_local = |node: &ObservedNode| node.says.site == observed.site;
-        // Sessions never leave a working local node, as that would bypass a drain or the hold of a
-        // returning site.
+        // A placement keeps sessions at a working local node, or they would bypass the hold of a
+        // returning site. In a drain, the node itself tells each session whether to move.
         let has_local_node = observed
             .nodes
             .iter()

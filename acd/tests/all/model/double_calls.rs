@@ -286,7 +286,7 @@ impl Model {
     }
 
     /// Returns whether a PBX connector at `site` has ever connected to the cluster.
-    fn had_connector(&self, site: &SiteId) -> bool {
+    pub fn had_connector(&self, site: &SiteId) -> bool {
         self.ingresses.keys().any(|name| self.connector_site(name).as_ref() == Some(site))
     }
 

@@ -249,7 +249,7 @@ impl<'a> Situation<'a> {
     fn measure_staffing(&mut self, board: &Board, outbound_calls: &[Visit], window: Millis) {
         let is_lost = |agent: &&Agent| {
             matches!(agent.presence, Presence::Ready | Presence::Unreachable { before: None, .. })
-                && agent.session.is_some_and(|it| crate::simulation::is_out_of_service(board, it))
+                && crate::simulation::is_out_of_service(board, agent)
         };
         let served = board.agents().filter(is_lost).flat_map(|agent| agent.queues());
         for at in served.filter_map(|served| self.model.position(&served.queue)) {

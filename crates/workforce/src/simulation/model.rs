@@ -68,7 +68,8 @@ impl Model {
     /// same order.
     pub(crate) fn on_duty(board: &Board) -> (Self, Vec<&Agent>) {
         let is_on_duty = |agent: &&Agent| {
-            agent.live_session().is_some_and(|session| !is_out_of_service(board, session))
+            agent.live_session().is_some()
+                && !is_out_of_service(board, agent)
                 && agent.presence == Presence::Ready
                 && agent.pending.is_none()
         };
@@ -93,9 +94,16 @@ impl Model {
     }
 }
 
-/// Returns whether a session's agent is off duty, or connected through a site that is out of service.
-pub(crate) fn is_out_of_service(board: &Board, session: acd::agent::Session) -> bool {
-    board.site(session.host).state.is_out() || board.site(session.site).is_off_duty()
+/// Returns whether a site's state keeps a logged-in agent from working. A session on the servers of a
+/// draining site is about to move, so maintenance alone causes no rebalancing.
+pub(crate) fn is_out_of_service(board: &Board, agent: &Agent) -> bool {
+    let Some(session) = agent.session else { return false };
+    let host = board.site(session.host);
+    match board.offer_block(agent).map(|block| block.cause) {
+        Some(acd::agent::BlockCause::PhoneDrained) => true,
+        Some(acd::agent::BlockCause::Maintenance) => host.drain.is_none_or(|it| it.deadline_passed),
+        _ => host.state.is_out() || board.site(session.site).is_off_duty(),
+    }
 }
 
 /// A private centre with a [`Model`]'s configuration. Each simulation runs on a copy.

@@ -53,7 +53,7 @@ fn surge_beyond_all_spare_agents_still_gets_them() {
 }
 
 #[test]
-fn drained_site_causes_a_move_at_once() {
+fn off_duty_site_causes_a_move_at_once_but_maintenance_does_not() {
     let day = Scenario::new(0, 40, [24, 14]).with_load(BILLING, 2.0, 0..40);
     let day = day.with_load(SALES, 10.0, 0..40).with_rules(automatic());
     let mut simulation = day.run_until(minute(30));
@@ -61,14 +61,15 @@ fn drained_site_causes_a_move_at_once() {
     assert_eq!(simulation.centre().automatic_moves(), []);
     let site = day.model.sites[1].clone();
     let (deadline, expiry) = (Millis::minutes(5), Millis::hours(1));
-    let drain = SiteCommand::Drain {
-        site,
-        deadline,
-        expiry,
-        callback: false,
-        force: false,
-        expected: None,
-    };
+    let (callback, force, expected) = (false, false, None);
+    let drain =
+        SiteCommand::Drain { site: site.clone(), deadline, expiry, callback, force, expected };
+    submit(&mut simulation, "simulation-operator", drain.into());
+    lead(&mut simulation);
+    assert_eq!(simulation.centre().automatic_moves(), []);
+    let cancel = SiteCommand::CancelDrain { site: site.clone(), expected };
+    submit(&mut simulation, "simulation-operator", cancel.into());
+    let drain = SiteCommand::DrainOffDuty { site, deadline, expiry, callback, force, expected };
     submit(&mut simulation, "simulation-operator", drain.into());
     lead(&mut simulation);
     assert_eq!(simulation.centre().automatic_moves()[0].queue, "sales");

@@ -61,7 +61,8 @@ export function agentStatus(agent, {sites, reasons = []}) {
   const status = groupStatus(agentGroup(agent, sites))
   if (status.group === 'on-contact') return {...status, label: t(`status-activity-${agent.state}`)}
   const cause = agent.state === 'ready' && agent.offer_block?.cause
-  if (cause && hasMessage(`status-block-${cause}`)) return {...status, tone: TONES.break, label: t(`status-block-${cause}`)}
+  if (cause && hasMessage(`status-block-${cause}`))
+    return {...status, tone: TONES.break, label: t(`status-block-${cause}`)}
   if (status.group === 'break' && agent.reason) {
     const code = reasons.find(({id}) => id === agent.reason)
     return {...status, label: code ? nameOf(code) : agent.reason}

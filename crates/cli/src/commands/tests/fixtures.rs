@@ -81,6 +81,7 @@ pub(super) fn cluster() -> api::ClusterStatus {
         queues: 1,
         members_revision: 2,
         tokens: Vec::new(),
+        endpoints: Vec::new(),
         time_zone: String::new(),
         drill: Some(stored::Drill {
             id: 3,
