@@ -162,7 +162,7 @@ impl SiteRemoval {
         Ok(Self {
             site: site.clone(),
             loses_tolerance: survives(None) && !survives(Some(site)),
-            state: own.state.clone().and_then(|it| it.state),
+            state: own.state.and_then(|it| it.state),
             nodes: status.nodes.iter().filter(|it| it.site == site.as_str()).cloned().collect(),
             moves: order(moves),
             deletions: order(deletions),
