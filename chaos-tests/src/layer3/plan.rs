@@ -52,7 +52,7 @@ pub enum FaultKind {
     Partition,
     /// The link to the [next](Site::next) site fails.
     Link,
-    /// The node's file system fills up.
+    /// The site's file system fills up, which stops its node and gateway.
     FullDisk,
     /// The site's carrier rejects outbound calls, and sends inbound calls to another site.
     Carrier,
@@ -60,9 +60,9 @@ pub enum FaultKind {
     Mail,
     /// S3 is unreachable during a backup.
     S3,
-    /// All nodes and gateways restart in turn, with the binary under test.
+    /// All sites restart in turn, with the binary under test.
     Upgrade,
-    /// All nodes lose their disks, and an older backup is restored at the site.
+    /// All sites lose their disks. An older backup is restored at the site, and the others are replaced.
     Restore,
     /// The site is destroyed, and then removed from the cluster.
     Removal,
@@ -76,12 +76,12 @@ impl FaultKind {
 
     /// Returns whether no surviving component sees the site's new calls.
     pub fn hides_calls(self) -> bool {
-        self.kills_pbx() || self == Self::Gateway
+        self.kills_pbx() || matches!(self, Self::Gateway | Self::FullDisk | Self::Restore)
     }
 
     /// Returns whether the site stops connecting callers to agents, at least briefly.
     pub fn stops_routing(self) -> bool {
-        self.hides_calls() || matches!(self, Self::Partition | Self::Restore)
+        self.hides_calls() || self == Self::Partition
     }
 }
 

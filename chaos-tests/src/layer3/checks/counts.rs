@@ -65,7 +65,7 @@ impl Checker<'_> {
             && self.reports.is_unknown(call.site, call.started_ms)
             && self.ledger.faults.iter().any(|it| {
                 it.fault.kind.hides_calls()
-                    && it.fault.site == call.site
+                    && it.stops(call.site)
                     && it.started_ms <= call.started_ms
                     && first_answer_ms(self.ledger, it)
                         .is_some_and(|resumed_ms| call.ended_ms < resumed_ms + DIAL_PLAN_RETRY_MS)

@@ -98,7 +98,7 @@ impl Checker<'_> {
 /// Returns whether a surviving component must have seen `call`, so that the reports must count it.
 fn is_witnessed(ledger: &Ledger, call: &Call) -> bool {
     let is_hidden = ledger.faults.iter().any(|it| {
-        let is_connector_down = it.fault.kind.hides_calls() && it.fault.site == call.site;
+        let is_connector_down = it.fault.kind.hides_calls() && it.stops(call.site);
         is_connector_down
             && call.started_ms + TOLERANCE_MS > it.started_ms
             && first_answer_ms(ledger, it).is_none_or(|resumed_ms| call.ended_ms < resumed_ms)

@@ -1,10 +1,10 @@
-//! The system under test: three sites, each in a network namespace, and their providers.
+//! The system under test: three `quorumcall serve` sites, each in a network namespace, and their providers.
 
 use std::fs::{self, File};
 use std::io::Write;
 use std::ops::Index;
 use std::path::{Path, PathBuf};
-use std::process::{Child, Command, Stdio};
+use std::process::{Command, Stdio};
 use std::sync::Mutex;
 use std::sync::atomic::{AtomicBool, AtomicU32, Ordering::SeqCst};
 use std::{env, thread};
@@ -12,38 +12,18 @@ use std::{env, thread};
 use chaos_tests::layer3::plan::Site;
 use chaos_tests::layer3::reports::{Reports, items};
 use phone_lab::{Asterisk, AutoResponse, Host, Phone, network};
-use rustix::process::{Pid, Signal, kill_process};
 use serde_json::Value;
 use test_support::quorumcall_binary;
 
 use super::config::{self, AGENT_QUEUES};
 use super::mail_servers::MailServers;
 use super::object_storage::{ACCESS_KEY, ObjectStorage, SECRET_KEY};
+use super::serve_process::ServeProcess;
 use super::{now_ms, poll, wait_until};
-
-/// A node or gateway process, which may be stopped.
-#[derive(Default)]
-pub struct Daemon(Mutex<Option<Child>>);
-
-impl Daemon {
-    /// Sends `signal`, and waits for the process to exit.
-    pub fn stop(&self, signal: Signal) {
-        if self.is_running() {
-            let mut child = self.0.lock().unwrap().take().unwrap();
-            kill_process(Pid::from_child(&child), signal).unwrap();
-            wait_until("the process's exit", || child.try_wait().unwrap());
-        }
-    }
-
-    pub fn is_running(&self) -> bool {
-        self.0.lock().unwrap().as_mut().is_some_and(|child| child.try_wait().unwrap().is_none())
-    }
-}
 
 /// One site's machine, processes and phones.
 pub struct SiteLab {
-    pub node: Daemon,
-    pub gateway: Daemon,
+    pub serve: ServeProcess,
     asterisk: Mutex<Asterisk>,
     pub host: Host,
     /// The carrier's end of the trunk, which carries all customers' calls.
@@ -57,9 +37,9 @@ pub struct SiteLab {
 }
 
 impl SiteLab {
-    fn prepare(site: Site) -> Self {
+    fn prepare(site: Site, has_automatic_trunks: bool) -> Self {
         let host = Host::start();
-        let asterisk = Asterisk::prepare(config::asterisk(site, &host));
+        let asterisk = Asterisk::prepare(config::asterisk(site, &host, has_automatic_trunks));
         // With a default route, Asterisk's DNS lookup at start-up takes 5 s to fail.
         let router = format!("10.0.{}.1", host.subnet());
         host.run_script(&format!("ip route del default; ip route add 10.0.0.0/22 via {router}"));
@@ -68,8 +48,7 @@ impl SiteLab {
         let trunk = asterisk.caller("customer");
         phones.iter().chain([&trunk]).for_each(|it| it.set_auto_response(AutoResponse::Answer));
         Self {
-            node: Daemon::default(),
-            gateway: Daemon::default(),
+            serve: ServeProcess::default(),
             asterisk: Mutex::new(asterisk),
             host,
             trunk,
@@ -135,7 +114,7 @@ impl Centre {
         network::route_hosts(config::SERVICES);
         let centre = Self {
             dir: dir.to_owned(),
-            sites: Site::ALL.map(SiteLab::prepare),
+            sites: Site::ALL.map(|site| SiteLab::prepare(site, released.is_none())),
             mail,
             storage,
             released: Mutex::new(released),
@@ -148,30 +127,43 @@ impl Centre {
     fn bootstrap(&self) {
         self.write("mail.password", "pa\"ss пароль");
         self.write("passphrase", "a passphrase for tests");
-        self.write("plan.toml", &config::cluster_plan());
-        self.run("node bootstrap --plan plan.toml --out cluster");
         for site in Site::ALL {
-            // Each node has a file system of its own, which a fault can fill.
-            let (node, mut shell) = (site as u8 + 1, Command::new("sh"));
-            shell.current_dir(&self.dir).arg("-ec").arg(format!(
-                "mkdir {site}; mount -t tmpfs -o size=256m disk {site}
-                mv cluster/node-{node} {site}/data; cp -p cluster/ca.pem {site}/data/authority.pem"
-            ));
-            assert!(shell.status().unwrap().success());
-            self.start_node(site);
+            // Each site has a file system of its own, which a fault can fill.
+            let script = format!("mkdir {site}; mount -t tmpfs -o size=256m disk {site}");
+            let shell = Command::new("sh").current_dir(&self.dir).args(["-ec", &script]).status();
+            assert!(shell.unwrap().success());
+            let options = match site {
+                Site::Kyiv => format!("--site {site} --admin operator"),
+                _ => {
+                    let token = self.query(&format!("cluster join-token --serve --site {site}"));
+                    format!("--join {}", token["token"].as_str().expect("a token"))
+                }
+            };
+            self.start_site_until_ready(
+                site,
+                &format!("{options} --listen {}", config::endpoint(site)),
+            );
+            self.run("node wait --timeout 2m");
         }
         self.sites.iter().for_each(SiteLab::boot_pbx);
-        self.run("node wait --timeout 2m");
-        self.write("centre.toml", &config::centre(&Site::ALL));
-        self.change("apply -f centre.toml");
+        self.write("centre.toml", &config::centre());
+        self.change("apply -f centre.toml --prune");
         for site in Site::ALL {
-            self.run(&format!("identity issue pbx-{site} --out {site}.identity"));
-            self.write(&format!("{site}.toml"), &config::gateway(site, &self.mail.path("ca.pem")));
-            self.start_gateway(site);
+            let gateway = config::gateway(site, &self.dir, &self.mail.path("ca.pem"));
+            self.write(&format!("{site}/data/gateway.toml"), &gateway);
+            self.restart_site(site);
         }
-        let log = |site| fs::read_to_string(self.dir.join(format!("gateway-{site}.log"))).unwrap();
-        wait_until("the mailbox", || Site::ALL.map(log).concat().find("mail folder opened"));
+        let logs = || Site::ALL.map(|site| self.site_log(site)).concat();
+        wait_until("the mailbox", || logs().find("mail folder opened"));
         self.wait_until_in_service();
+        if self.released.lock().unwrap().is_none() {
+            wait_until("a working trunk from each site to each other", || {
+                let list = self.query("service list");
+                let trunks =
+                    items(&list["services"]).iter().filter(|it| it["kind"] == "site-trunk");
+                (trunks.filter(|it| it["state"] == "healthy").count() == 6).then_some(())
+            });
+        }
     }
 
     pub fn safe_site(&self) -> Site {
@@ -201,9 +193,14 @@ impl Centre {
         let binary = released.as_deref().unwrap_or(quorumcall_binary());
         let mut command = self[site].host.command(binary);
         command.args(arguments.split_whitespace()).current_dir(&self.dir).stdin(Stdio::null());
+        // Before feature level 7, only the first site has an identity.
+        let owner = format!("{site}/data/node/owner.identity");
+        let has_owner = self.dir.join(&owner).exists();
+        let identity = if has_owner { owner.as_str() } else { "kyiv/data/node/operator.identity" };
         command.env_clear().env("PATH", env::var_os("PATH").unwrap()).env("HOME", &self.dir).envs(
             [
-                ("QUORUMCALL_IDENTITY", "cluster/operator.identity"),
+                ("QUORUMCALL_IDENTITY", identity),
+                ("TZ", "UTC"),
                 ("QUORUMCALL_PASSPHRASE_FILE", "passphrase"),
                 ("AWS_ENDPOINT_URL", &self.storage_url()),
                 ("AWS_ALLOW_HTTP", "true"),
@@ -221,19 +218,32 @@ impl Centre {
         )
     }
 
-    fn spawn(&self, daemon: &Daemon, site: Site, role: &str, options: &str) {
-        let log = self.open_log(&format!("{role}-{site}"));
-        let mut command = self.command(site, &format!("{role} run {options}"));
-        let child = command.stdout(log.try_clone().unwrap()).stderr(log).spawn().unwrap();
-        *daemon.0.lock().unwrap() = Some(child);
+    fn site_log(&self, site: Site) -> String {
+        fs::read_to_string(self.dir.join(format!("serve-{site}.log"))).unwrap_or_default()
     }
 
-    pub fn start_node(&self, site: Site) {
-        self.spawn(&self[site].node, site, "node", &format!("--data {site}/data"));
+    /// Starts `quorumcall serve` with `options`, without waiting.
+    pub fn start_site(&self, site: Site, options: &str) {
+        let log = self.open_log(&format!("serve-{site}"));
+        let mut command = self.command(site, &format!("serve --data {site}/data {options}"));
+        self[site].serve.start(command.stdout(log.try_clone().unwrap()).stderr(log));
     }
 
-    pub fn start_gateway(&self, site: Site) {
-        self.spawn(&self[site].gateway, site, "gateway", &format!("--config {site}.toml"));
+    pub fn start_site_until_ready(&self, site: Site, options: &str) {
+        let starts = || self.site_log(site).matches(&format!("The site {site} is ready")).count();
+        let before = starts();
+        self.start_site(site, options);
+        wait_until("a ready site", || {
+            assert!(self[site].serve.is_running(), "{site} has failed; see serve-{site}.log");
+            (starts() > before).then_some(())
+        });
+    }
+
+    /// Restarts a site cleanly, and waits until its node has caught up.
+    pub fn restart_site(&self, site: Site) {
+        self[site].serve.stop();
+        self.start_site_until_ready(site, "");
+        self.run("node wait --timeout 2m");
     }
 
     /// Runs a command at `site`, and returns its standard output or its error message.
@@ -278,12 +288,9 @@ impl Centre {
         poll(|| (self.query("report contacts --last 1")["incomplete"] == false).then_some(()));
     }
 
-    /// Restores every node's newest automatic backup, unless an earlier release is under test.
+    /// Restores every node's newest automatic backup.
     pub fn check_automatic_backups(&self) {
         let status = self.query("snapshot status");
-        if status.is_null() && env::var_os("QUORUMCALL_BIN").is_some() {
-            return;
-        }
         let nodes = items(&status["nodes"]);
         assert!(!nodes.is_empty(), "{status}");
         // A short run can end before a node's first backup.
@@ -293,7 +300,9 @@ impl Centre {
         self.write("recovery.key", self.query("snapshot key")["key"].as_str().expect("a key"));
         for node in nodes {
             let site = node["site"].as_str().unwrap();
-            self.run(&format!("snapshot check {site}/data/backups --passphrase-file recovery.key"));
+            self.run(&format!(
+                "snapshot check {site}/data/node/backups --passphrase-file recovery.key"
+            ));
         }
     }
 

@@ -35,19 +35,12 @@ pub fn campaign_number(row: usize) -> String {
     format!("+38044300{row:04}")
 }
 
-pub fn cluster_plan() -> String {
-    let nodes =
-        Site::ALL.map(|it| format!("[[nodes]]\nsite = '{it}'\naddress = '{}'\n", endpoint(it)));
-    format!("cluster = 'Continuity'\nadmin = 'operator'\nprofile = 'wan'\n{}", nodes.concat())
-}
-
-pub fn centre(sites: &[Site]) -> String {
-    let home = sites[0];
-    let mut text = include_str!("centre.toml").replace("HOME", &home.to_string());
-    for &site in sites {
+pub fn centre() -> String {
+    let mut text = include_str!("centre.toml").to_owned();
+    for site in Site::ALL {
         text += &format!(
             "[[site]]\nid = '{site}'\nname = '{site}'\n\
-             [[principal]]\nid = 'pbx-{site}'\nroles = ['ingress', 'gateway']\nsite = '{site}'\n"
+             [[principal]]\nid = 'gateway-{site}'\nroles = ['ingress', 'gateway']\nsite = '{site}'\n"
         );
         for (index, queue) in AGENT_QUEUES.iter().enumerate() {
             let name = agent_name(site, index);
@@ -60,10 +53,10 @@ pub fn centre(sites: &[Site]) -> String {
     text
 }
 
-pub fn gateway(site: Site, mail_ca: &Path) -> String {
-    let address = address(site);
+pub fn gateway(site: Site, dir: &Path, mail_ca: &Path) -> String {
+    let (address, password) = (address(site), dir.join("mail.password"));
     format!(
-        "identity = '{site}.identity'\nsite = '{site}'\n\
+        "identity = 'gateway.identity'\nsite = '{site}'\n\
          [asterisk]\nurl = 'http://{address}:8088/ari'\npassword = 'lab-only'\n\
          [phones]\noutside = 'PJSIP/{{number}}@trunk'\n\
          [waiting]\nannounce_every = '0s'\n\
@@ -73,11 +66,12 @@ pub fn gateway(site: Site, mail_ca: &Path) -> String {
          queue = 'messages'\norigins = ['{ORIGIN}']\n\
          [[mailbox]]\nname = 'support'\nqueue = 'messages'\naddress = 'support@shop.test'\n\
          imap = 'imaps://{SERVICES}'\nsmtp = 'smtps://{SERVICES}'\nca_file = {mail_ca:?}\n\
-         password_file = 'mail.password'\nacknowledgement = '{ACKNOWLEDGEMENT}'\n"
+         password_file = {password:?}\nacknowledgement = '{ACKNOWLEDGEMENT}'\n"
     )
 }
 
-pub fn asterisk(site: Site, host: &Host) -> Config {
+/// A run that starts with the previous release needs hand-written trunks, and keeps them.
+pub fn asterisk(site: Site, host: &Host, has_automatic_trunks: bool) -> Config {
     let flow = "[queues]\nexten => 603,1,Gosub(quorumcall-flow,${EXTEN},1(main,support))\n";
     let mut config = Config::on_host(&site.to_string(), host)
         .queue("601", "expert")
@@ -85,6 +79,9 @@ pub fn asterisk(site: Site, host: &Host) -> Config {
         .append("extensions.conf", flow);
     for index in 0..AGENT_QUEUES.len() {
         config = config.phone(&agent_name(site, index), &format!("10{index}"));
+    }
+    if has_automatic_trunks {
+        return config.automatic_trunks();
     }
     for other in site.others() {
         config = config.trunk_to_site(&other.to_string(), other as u8 + 1);

@@ -8,7 +8,6 @@ use chaos_tests::layer3::checks::matrix_row_kind;
 use chaos_tests::layer3::ledger::{Ending, InjectedFault, Line};
 use chaos_tests::layer3::plan::{Fault, FaultKind, Site, arrivals};
 use phone_lab::{AutoResponse, network};
-use rustix::process::Signal;
 
 use super::callers::Caller;
 use super::config::{AGENT_QUEUES, address};
@@ -157,22 +156,19 @@ impl Workload<'_, '_> {
                 let mut ballast = File::create(centre.dir.join(format!("{site}/ballast"))).unwrap();
                 let error = io::copy(&mut io::repeat(0).take(1 << 29), &mut ballast).unwrap_err();
                 assert_eq!(error.kind(), io::ErrorKind::StorageFull);
-                wait_until("the node's exit", || (!lab.node.is_running()).then_some(()));
+                wait_until("the site's exit", || (!lab.serve.is_running()).then_some(()));
             }
-            FaultKind::Restore => {
-                Site::ALL.iter().for_each(|it| centre[*it].node.stop(Signal::KILL))
-            }
+            FaultKind::Restore => Site::ALL.iter().for_each(|it| centre[*it].serve.kill()),
             FaultKind::PbxHost | FaultKind::Pbx | FaultKind::Gateway | FaultKind::Upgrade => {}
         }
         let started_ms = now_ms();
-        if kind.hides_calls() && kind != FaultKind::Pbx {
-            lab.gateway.stop(Signal::KILL);
+        match kind {
+            FaultKind::PowerCut | FaultKind::Removal => lab.serve.kill(),
+            FaultKind::PbxHost | FaultKind::Gateway => lab.serve.kill_gateway(),
+            _ => {}
         }
         if kind.kills_pbx() {
             lab.kill_pbx();
-        }
-        if matches!(kind, FaultKind::PowerCut | FaultKind::Removal) {
-            lab.node.stop(Signal::KILL);
         }
         started_ms
     }
@@ -183,16 +179,15 @@ impl Workload<'_, '_> {
             FaultKind::PowerCut => {
                 lab.host.unblock();
                 network::heal();
-                centre.start_node(site);
-                centre.start_gateway(site);
+                centre.start_site(site, "");
                 lab.boot_pbx();
             }
             FaultKind::PbxHost => {
-                centre.start_gateway(site);
+                centre.start_site(site, "");
                 lab.boot_pbx();
             }
             FaultKind::Pbx => lab.boot_pbx(),
-            FaultKind::Gateway => centre.start_gateway(site),
+            FaultKind::Gateway => centre.start_site(site, ""),
             FaultKind::Partition | FaultKind::Link | FaultKind::Mail | FaultKind::S3 => {
                 network::heal()
             }
@@ -202,7 +197,7 @@ impl Workload<'_, '_> {
             }
             FaultKind::FullDisk => {
                 fs::remove_file(centre.dir.join(format!("{site}/ballast"))).unwrap();
-                centre.start_node(site);
+                centre.start_site(site, "");
             }
             FaultKind::Upgrade => self.upgrade(site),
             FaultKind::Removal => self.remove_site(site),

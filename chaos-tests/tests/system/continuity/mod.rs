@@ -1,6 +1,6 @@
 //! The whole-system test: simulated customers use three sites while faults are injected.
 //!
-//! The product is driven only through its binary, SIP, SMTP and HTTP, so any release can be tested.
+//! The product is driven only through its binary, SIP, SMTP and HTTP, so a run can start with the previous release.
 //! `docs/design/reliability.md` lists the environment variables, and [`chaos_tests::layer3`] has the checker.
 
 mod agents;
@@ -15,6 +15,7 @@ mod mail_servers;
 mod object_storage;
 mod requests;
 mod runbooks;
+mod serve_process;
 mod workload;
 
 use std::collections::BTreeSet;
@@ -143,15 +144,11 @@ fn sleep_until(at_ms: u64) {
 }
 
 /// Polls `probe` until it returns a value, for at most [`TEST_TIMEOUT`].
-fn poll<T>(probe: impl FnMut() -> Option<T>) -> Option<T> {
-    poll_for(TEST_TIMEOUT, probe)
-}
-
-fn poll_for<T>(timeout: Duration, mut probe: impl FnMut() -> Option<T>) -> Option<T> {
+fn poll<T>(mut probe: impl FnMut() -> Option<T>) -> Option<T> {
     let started = Instant::now();
     loop {
         match probe() {
-            None if started.elapsed() < timeout => test_support::back_off(started),
+            None if started.elapsed() < TEST_TIMEOUT => test_support::back_off(started),
             result => return result,
         }
     }

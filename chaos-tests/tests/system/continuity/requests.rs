@@ -42,7 +42,7 @@ impl Workload<'_, '_> {
         // Rate limits apply per address.
         let source = format!("X-Forwarded-For: 198.18.{}.{}", serial / 256, serial % 256);
         let mut post = |path: &str| {
-            if !self.centre[site].gateway.is_running() {
+            if !self.centre[site].serve.is_running() {
                 site = site.next();
             }
             let request = format!("POST /chat/{path}");

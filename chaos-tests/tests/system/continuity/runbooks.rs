@@ -1,23 +1,19 @@
 //! The operator's procedures, as the manual describes them. No other fault needs a command.
 
 use std::fs;
-use std::time::Duration;
 
 use chaos_tests::layer3::ledger::Restore;
 use chaos_tests::layer3::plan::Site;
 use chaos_tests::layer3::reports::items;
-use rustix::process::Signal;
 
-use super::config::{self, HTTP_PORT, endpoint};
+use super::config::HTTP_PORT;
 use super::http::{self, Response};
 use super::workload::Workload;
-use super::{TEST_TIMEOUT, now_ms, poll_for, sleep_ms, wait_until};
+use super::{now_ms, sleep_ms, wait_until};
 
 const ARCHIVE: &str = "s3://backups/centre";
 /// How long the operator reviews restored work, during which none of it may reach a customer.
 const REVIEW_MS: u64 = 5_000;
-/// The default of `orphan_after`.
-const ORPHAN_AFTER: Duration = Duration::from_secs(600);
 
 /// An older backup to restore, and a newer one that has saved the list of objections.
 pub struct Backups {
@@ -55,17 +51,17 @@ impl Workload<'_, '_> {
     /// Follows "Restore" and "After a restore" in `docs/operate/backups.md`.
     pub fn restore(self, first: Site, backups: Backups, lost_ms: u64) {
         let centre = self.centre;
-        for site in [first].into_iter().chain(first.others()) {
+        for site in Site::ALL {
             fs::remove_dir_all(centre.dir.join(format!("{site}/data"))).unwrap();
-            let command = if site == first {
-                format!("snapshot restore {} --site {site} --profile wan", backups.older_url)
-            } else {
-                let token = centre.run(&format!("cluster join-token --site {site} --role voter"));
-                format!("node join --token {token} --no-run")
-            };
-            let location = format!("--listen {} --data {site}/data", endpoint(site));
-            centre.run_at(site, &format!("{command} {location}")).unwrap();
-            centre.start_node(site);
+        }
+        centre.start_site_until_ready(
+            first,
+            &format!("--restore {} --site {first}", backups.older_url),
+        );
+        for site in first.others() {
+            let replacement = centre.query(&format!("site replace {site}"));
+            let command = replacement["command"].as_str().expect("a command");
+            centre.start_site_until_ready(site, command.strip_prefix("quorumcall serve").unwrap());
             centre.run("node wait --timeout 2m");
         }
         sleep_ms(REVIEW_MS);
@@ -85,15 +81,8 @@ impl Workload<'_, '_> {
     pub fn upgrade(self, first: Site) {
         let centre = self.centre;
         let was_released = centre.released.lock().unwrap().take().is_some();
-        let sites = [first].into_iter().chain(first.others());
-        for site in sites.clone() {
-            centre[site].node.stop(Signal::TERM);
-            centre.start_node(site);
-            centre.run("node wait --timeout 2m");
-        }
-        for site in sites {
-            centre[site].gateway.stop(Signal::TERM);
-            centre.start_gateway(site);
+        for site in [first].into_iter().chain(first.others()) {
+            centre.restart_site(site);
             wait_until("a ready gateway", || {
                 let (request, body) = ("GET /readyz", serde_json::Value::Null);
                 http::send(site, HTTP_PORT, request, "Accept: */*", &body)
@@ -107,30 +96,6 @@ impl Workload<'_, '_> {
 
     /// Follows `docs/operate/site-removal.md`, for a destroyed site.
     pub fn remove_site(self, site: Site) {
-        let centre = self.centre;
-        centre.change(&format!("site failover {site} --unplanned"));
-        let node_ids = || {
-            let status = centre.query("cluster status --linearizable");
-            let nodes =
-                status["nodes"].as_array()?.iter().filter(|it| it["site"] == site.to_string());
-            Some(nodes.map(|node| node["id"].to_string()).collect::<Vec<_>>())
-        };
-        for id in wait_until("the list of nodes", node_ids) {
-            centre.change(&format!("node remove {id} --fewer"));
-        }
-        wait_until("the node's removal", || node_ids().filter(Vec::is_empty));
-        centre.change(&format!("agent log-out --site {site}"));
-        // An interrupted outbound call is not rescued, so it stays open until its timeout.
-        let has_ended = poll_for(ORPHAN_AFTER + TEST_TIMEOUT, || {
-            let list = centre.query("contact list --linearizable");
-            let mut open = list["contacts"].as_array()?.iter().filter(|it| {
-                it["stage"] == "wrap-up" || it["channel"] == "outgoing" && it["orphaned"] == true
-            });
-            let name = site.to_string();
-            open.all(|it| it["site"] != name && it["with"]["site"] != name).then_some(())
-        });
-        has_ended.expect("the site's wrap-ups and interrupted calls end");
-        centre.write("centre.toml", &config::centre(&site.others()));
-        centre.change("apply -f centre.toml --prune");
+        self.centre.change(&format!("site remove {site} --fewer"));
     }
 }
