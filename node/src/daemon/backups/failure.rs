@@ -6,7 +6,7 @@ use std::io;
 use acd::features::backups::{BackupFailure, FailureKind, clip_detail};
 use acd::time::LogTime;
 use backup::ErrorKind;
-use tonic::Status;
+use tonic::{Code, Status};
 
 use crate::backup::{BackupError, DestinationError};
 use crate::explain::Explain;
@@ -16,11 +16,13 @@ use crate::explain::Explain;
 pub(super) struct JobFailure {
     pub kind: FailureKind,
     pub detail: String,
+    /// Whether the cluster, not the storage, was unavailable, as during an election.
+    pub is_cluster_unavailable: bool,
 }
 
 impl JobFailure {
     pub fn new(kind: FailureKind, detail: &str) -> Self {
-        Self { kind, detail: clip_detail(detail) }
+        Self { kind, detail: clip_detail(detail), is_cluster_unavailable: false }
     }
 
     pub fn other(error: impl Display) -> Self {
@@ -70,6 +72,7 @@ impl From<DestinationError> for JobFailure {
 
 impl From<Status> for JobFailure {
     fn from(status: Status) -> Self {
-        Self::other(status.message())
+        let is_cluster_unavailable = status.code() == Code::Unavailable;
+        Self { is_cluster_unavailable, ..Self::other(status.message()) }
     }
 }

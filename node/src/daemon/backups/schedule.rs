@@ -24,6 +24,9 @@ const START_DELAY: Duration = Duration::from_secs(60);
 const STAGGER: Duration = Duration::from_secs(10);
 /// The same for a requested backup, for which an operator waits.
 const REQUEST_STAGGER: Duration = Duration::from_secs(1);
+/// The number of times that a requested backup is repeated because the cluster was unavailable.
+const REQUEST_RETRIES_MAX: u32 = 5;
+const REQUEST_RETRY_DELAY: Duration = Duration::from_secs(2);
 /// The delay before the first retry. It doubles with each failure.
 const RETRY_DELAY_MIN: Duration = Duration::from_secs(5);
 const RETRY_DELAY_MAX: Duration = Duration::from_hours(1);
@@ -110,8 +113,9 @@ pub(super) struct Schedule {
     rotate_at: Option<Duration>,
     /// Whether a backup is due whatever the age of the newest.
     is_save_owed: bool,
-    /// The latest request, and the uptime at which it arrived.
+    /// The latest request, and the uptime from which it is due.
     request: (u64, Duration),
+    request_retries: u32,
     backfilling_since: Option<Duration>,
     mirrored: Option<VoterBackups>,
 }
@@ -126,7 +130,7 @@ impl Schedule {
     pub fn next(&mut self, report: &mut BackupReport, conditions: Conditions) -> Option<Job> {
         let Conditions { uptime, request, origin, .. } = conditions;
         if request != self.request.0 {
-            self.request = (request, uptime);
+            (self.request, self.request_retries) = ((request, uptime), 0);
         }
         let is_backfilling = origin == Origin::Own(Records::Backfilling);
         self.backfilling_since = self.backfilling_since.or(Some(uptime)).filter(|_| is_backfilling);
@@ -205,6 +209,12 @@ impl Schedule {
         Conditions { uptime, now, request, .. }: Conditions,
     ) {
         let is_requested = request > report.request;
+        let was_unavailable = result.as_ref().is_err_and(|failure| failure.is_cluster_unavailable);
+        if is_requested && was_unavailable && self.request_retries < REQUEST_RETRIES_MAX {
+            self.request_retries += 1;
+            self.request.1 = uptime + REQUEST_RETRY_DELAY;
+            return;
+        }
         report.request = report.request.max(request);
         self.is_save_owed = result.is_err();
         match result {

@@ -175,6 +175,24 @@ fn failed_request_is_reported_at_once_and_retried_after_a_restart() {
 }
 
 #[test]
+fn requested_backup_outlasts_an_election_but_not_an_outage() {
+    for (failures, has_failed) in [(1, false), (REQUEST_RETRIES_MAX + 1, true)] {
+        let mut node = Timeline::new(true);
+        node.run(1);
+        node.conditions.request = 3;
+        for _ in 0..failures {
+            let job = node.schedule.next(&mut node.report, node.conditions);
+            assert_eq!((job, node.failure()), (Some(Job::Save { is_requested: true }), None));
+            let failure = tonic::Status::unavailable("no leader").into();
+            node.schedule.on_saved(&mut node.report, Err(failure), node.conditions);
+            node.conditions.uptime += REQUEST_RETRY_DELAY;
+        }
+        node.run(1);
+        assert_eq!((node.report.request, node.failure().is_some()), (3, has_failed));
+    }
+}
+
+#[test]
 fn skipped_backup_is_reported_at_once() {
     let mut node = Timeline::new(true);
     node.save_failure = Some(FailureKind::NoSpace);
