@@ -20,6 +20,7 @@ impl<RT: AsyncRuntime> Assembly<RT> {
         let discovery = discover::<RT>(self.directory.clone(), self.peers.clone());
         self.spawn_until_shutdown("peer discovery", discovery);
         let authority_key = CaKeyReplicator {
+            state: self.state.clone(),
             raft: self.raft.clone(),
             node: self.node(),
             directory: self.directory.clone(),

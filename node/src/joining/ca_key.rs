@@ -1,5 +1,5 @@
-//! CA key replication. Every voter, and no other node, holds the key, so that nodes can still join
-//! after the loss of any site.
+//! CA key replication. Every voter holds the key, so that nodes can still join after the loss of any
+//! site. While there is only one voter, the nodes with the voter role hold it too.
 //!
 //! Voters pull the key rather than the leader pushing it, so a voter that lost the file or was
 //! offline gets it even if the leader lacks it.
@@ -13,6 +13,8 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
+use acd::site::NodeRole;
+use acd::{Centre, level};
 use openraft_rt::AsyncRuntime;
 use openraft_rt::watch::WatchReceiver;
 use proto::peer::v1::FetchAuthorityRequest;
@@ -22,7 +24,7 @@ use crate::identity::{
 };
 use crate::peers::{MemberDirectory, PeerProbes, Peers};
 use crate::raft::NodeId;
-use crate::replica::Raft;
+use crate::replica::{Raft, ReplicaState};
 
 const POLL_INTERVAL: Duration = Duration::from_secs(1);
 /// Maximum interval between attempts to fetch the CA key if no node has it, as in a cluster whose
@@ -30,9 +32,20 @@ const POLL_INTERVAL: Duration = Duration::from_secs(1);
 const RETRY_INTERVAL_MAX: Duration = Duration::from_secs(60);
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(2);
 
+/// Returns whether `node` is to hold the CA key, given the committed `voters`.
+///
+/// Of two sites, only one votes. The other needs the key to admit nodes after a recovery.
+pub(crate) fn is_ca_key_holder(centre: &Centre, voters: &[NodeId], node: NodeId) -> bool {
+    let member = centre.node(acd::ids::NodeId(node));
+    let is_candidate = member.is_some_and(|it| it.role == NodeRole::Voter && !it.leaving);
+    voters.contains(&node)
+        || voters.len() == 1 && is_candidate && centre.version() >= level::LOCAL_OWNERS
+}
+
 /// The task that fetches or deletes this node's copy of the CA key.
 pub struct CaKeyReplicator<RT: AsyncRuntime> {
     pub raft: Raft<RT>,
+    pub state: ReplicaState,
     pub node: NodeId,
     pub directory: MemberDirectory,
     pub peers: Peers<RT>,
@@ -92,7 +105,8 @@ impl<RT: AsyncRuntime> CaKeyReplicator<RT> {
             })
             .await;
         self.ca_key_presence.set_present(matches!(is_kept, Ok(true)));
-        if voters.contains(&self.node) {
+        let is_holder = is_ca_key_holder(self.state.view().centre(), &voters, self.node);
+        if is_holder {
             *is_waiting = false;
             return match is_kept? {
                 true => Ok(true),

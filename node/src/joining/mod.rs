@@ -32,6 +32,7 @@ mod token;
 
 pub(crate) use address::announce_address;
 pub use ca_key::CaKeyReplicator;
+pub(crate) use ca_key::is_ca_key_holder;
 pub use client::request_join;
 pub use error::JoinError;
 pub(crate) use greeting::greet;

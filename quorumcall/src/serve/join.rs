@@ -27,7 +27,7 @@ use super::addresses::{THIS_MACHINE, source_address};
 use super::directory::{SiteDirectory, has_files, initial_settings, read_settings};
 use super::node_process::{system_failure, wait_for_exit};
 use super::settings::{SetupStage, SiteRole, SiteSettings};
-use super::{ServeArgs, failure, inherit, rejoin};
+use super::{ServeArgs, failure, inherit, rejoin, revocation};
 
 /// How long the token's cluster may take to report that it has removed the directory's node.
 const PROBE_TIMEOUT: Duration = Duration::from_secs(3);
@@ -52,8 +52,8 @@ impl JoinRequest {
             && !node_dir.join(PENDING_FILE).exists()
             && (!is_new || settings.role == SiteRole::First);
         let request = match Self::parse(argument, args.witness, has_old_node) {
-            Err(Failure { why, .. }) if has_old_node => {
-                say(&tr!("serve-join-ignored", why));
+            Err(_) if has_old_node => {
+                say(tr!("serve-join-ignored"));
                 return Ok(None);
             }
             parsed => parsed?,
@@ -179,6 +179,10 @@ impl JoinRequest {
         }
         dir.confirm_addresses();
         rejoin::install(&node_dir)?;
+        let has_predecessor = self.token.replaces.is_some() || self.has_own_options();
+        if has_predecessor && self.role != SiteRole::Witness {
+            revocation::schedule(dir)?;
+        }
         let is_new_machine = dir.settings.stage == SetupStage::New;
         if is_new_machine && self.role != SiteRole::Witness && self.has_own_options() {
             inherit::gateway_config(dir, args).await?;

@@ -15,6 +15,7 @@ mod node_process;
 mod recover;
 mod rejoin;
 mod restore;
+mod revocation;
 mod rtp_filter;
 mod set_aside;
 mod settings;
@@ -263,6 +264,7 @@ async fn run_gateway(
         let print = async {
             let client = wait_until_ready(dir, &config, &identity).await;
             print_addresses(dir, &config, &client).await;
+            revocation::complete(dir, &identity).await;
         };
         tokio::join!(store_options, print);
         pending().await

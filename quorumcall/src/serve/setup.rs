@@ -29,7 +29,7 @@ use super::settings::{SetupStage, SiteSettings};
 use super::{POLL_INTERVAL, failure, restart_remedy};
 use crate::gateway::gateway_failure;
 
-const AUDIT_REASON: Option<&str> = Some("quorumcall serve");
+pub const AUDIT_REASON: Option<&str> = Some("quorumcall serve");
 const TIMEOUT: Duration = Duration::from_secs(60);
 /// The gateway renews its certificate itself.
 const CERTIFICATE_DAYS: u32 = 365;

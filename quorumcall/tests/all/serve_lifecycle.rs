@@ -107,6 +107,13 @@ fn sites_are_replaced_recovered_and_removed() {
     let at_lviv = lviv.start(&["--join", &token_of(created["command"].as_str().unwrap())]);
     let config = |site: &ServedSite| fs::read_to_string(site.path("gateway.toml")).unwrap();
     assert_eq!(config(&lviv), config(&old_lviv));
+    wait_until("the revocation", || !lviv.path("revocation.pending").exists());
+    let is_admitted = |site: &ServedSite| {
+        let mut command = site.command(&["queue", "list", "--linearizable", "--timeout", "5s"]);
+        command.args(["--endpoint", &main.node, "--identity"]).arg(site.path("gateway.identity"));
+        command.output().unwrap().status.success()
+    };
+    wait_until("only the new gateway's access", || is_admitted(&lviv) && !is_admitted(&old_lviv));
     wait_for_voters(&main, 3);
 
     at_odesa.stop();

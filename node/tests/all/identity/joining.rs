@@ -363,6 +363,20 @@ async fn retired_node_stops_and_is_replaced_as_voter() {
     }
 }
 
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn second_of_two_sites_holds_the_ca_key_while_it_has_the_voter_role() {
+    let cluster = bootstrap(&["kyiv"]).await;
+    let token = issue_join_token(&cluster, 1, "lviv", NodeRole::Voter).await;
+    let lviv = Joiner::new(&cluster, "lviv").await.join(&token).await;
+    wait_until("it has the key", || lviv.dir.join(CA_FILE).exists()).await;
+    assert_eq!(voters(first_node(&cluster)), [1]);
+    let (node, role) = (NodeId(2), NodeRole::Learner);
+    let demote = SiteCommand::SetNodeRole { node, role, fewer: true, expected: None };
+    submit_site_command(&cluster, 1, demote).await;
+    wait_until("the key is removed", || !lviv.dir.join(CA_FILE).exists()).await;
+    lviv.daemon.stop().await;
+}
+
 /// Creates a runtime whose nodes log to a file.
 fn runtime_logging_to(log: File) -> Runtime {
     let log = Arc::new(log);

@@ -186,6 +186,14 @@ impl NodePlan {
             }
         }
         let (voters_then, losses_then) = projected_voters(cluster, &nodes);
+        // A node receives the key on becoming a voter, or beside a sole voter, so one that never
+        // finished joining has none.
+        let has_key = row.voter
+            || row.member
+                && row.role() == stored::NodeRole::Voter
+                && cluster.nodes.iter().filter(|it| it.voter).count() == 1
+                && cluster.version >= acd::level::LOCAL_OWNERS
+                && change.can_remove_vote();
         Ok(Self {
             node,
             site: row.site.clone(),
@@ -200,9 +208,7 @@ impl NodePlan {
                 change,
                 MembershipChange::Remove | MembershipChange::Role(NodeRole::Witness)
             ),
-            // A node receives the key only on becoming a voter, so one that never finished joining
-            // has none.
-            keeps_key: row.voter && !voters_then.contains(&node),
+            keeps_key: has_key && !voters_then.contains(&node),
             last_copies: match change {
                 MembershipChange::Remove => LastCopy::all_of(row),
                 _ => Vec::new(),
