@@ -195,6 +195,19 @@ fn page_fails_over_from_frozen_site_and_reports_outage() {
     signal(node, Signal::STOP);
     is_receiving();
     petro.find("heading", "On hold");
+
+    // The page returns to its site, and leaves it for maintenance, with its contact and notes.
+    signal(node, Signal::CONT);
+    signal(kyiv.pid(), Signal::CONT);
+    let wait_for_site = |site| {
+        petro.wait_for_condition(site, |seen| is_conversation_intact(site, seen));
+        petro.wait_for_value("Wants two.");
+    };
+    wait_for_site("Kyiv");
+    centre.world.must_run(&["site", "drain", "kyiv", "--wait", "--yes", "--reason", "test"]);
+    wait_for_site("Lviv");
+    centre.world.must_run(&["site", "return", "kyiv", "--yes", "--reason", "test"]);
+    wait_for_site("Kyiv");
 }
 
 #[test]

@@ -45,10 +45,12 @@ pub fn start_named_gateways_behind(world: &World, proxy: fn(&str) -> String) -> 
         let key = KeyPair::generate().expect("a key");
         let certificate = CertificateParams::new(vec![name.clone()]).expect("a name");
         let certificate = certificate.signed_by(&key, &issuer).expect("a certificate");
-        fs::write(world.data_path(&format!("{name}.pem")), certificate.pem()).expect("writable");
-        fs::write(world.data_path(&format!("{name}.key")), key.serialize_pem()).expect("writable");
+        // Concurrent tests may share the directory.
+        let file = format!("{name}-{listen}");
+        fs::write(world.data_path(&format!("{file}.pem")), certificate.pem()).expect("writable");
+        fs::write(world.data_path(&format!("{file}.key")), key.serialize_pem()).expect("writable");
         let more = format!(
-            "certificate = \"{name}.pem\"\nkey = \"{name}.key\"\n[pages]\naddress = \"{pages}\"\nothers = {all:?}\n"
+            "certificate = \"{file}.pem\"\nkey = \"{file}.key\"\n[pages]\naddress = \"{pages}\"\nothers = {all:?}\n"
         );
         let mut gateway = Gateway::serve(world, site, &listen, &more);
         gateway.web_app_url = pages;
