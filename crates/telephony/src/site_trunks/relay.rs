@@ -154,9 +154,16 @@ impl<'a> Relay<'a> {
                 }
                 _ = probes.tick() => self.probe_peers(),
                 Ok(()) = nodes.changed() => self.links.set_nodes(&nodes.borrow_and_update()),
-                () = relocate.notified() => self.locating = Some(new_secret()),
+                () = relocate.notified() => self.on_asterisk_connected(),
             }
         }
+    }
+
+    /// A restart may have changed Asterisk's transports and RTP ports.
+    fn on_asterisk_connected(&mut self) {
+        self.locating = Some(new_secret());
+        let trunks = self.peers.values_mut().filter_map(|peer| peer.trunk.as_mut());
+        trunks.for_each(|(health, _)| health.doubt_audio());
     }
 
     fn health(&mut self, site: &str) -> Option<&mut TrunkHealth> {
