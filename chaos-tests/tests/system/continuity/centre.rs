@@ -201,6 +201,8 @@ impl Centre {
             [
                 ("QUORUMCALL_IDENTITY", identity),
                 ("TZ", "UTC"),
+                // With the default profile, a busy machine would cause outages.
+                ("QUORUMCALL_NODE__PROFILE", "wan"),
                 ("QUORUMCALL_PASSPHRASE_FILE", "passphrase"),
                 ("AWS_ENDPOINT_URL", &self.storage_url()),
                 ("AWS_ALLOW_HTTP", "true"),
