@@ -394,13 +394,13 @@ impl<RT: AsyncRuntime> Peer for PeerService<RT> {
         };
         // Use the committed membership, so that a node whose promotion is still pending does not
         // get the key.
-        let is_voter = {
+        let voters: Vec<_> = {
             let metrics = self.raft.metrics();
             let metrics = metrics.borrow_watched();
-            let committed = metrics.committed_membership_config.membership();
-            committed.voter_ids().any(|voter| voter == node)
+            metrics.committed_membership_config.membership().voter_ids().collect()
         };
-        if is_leaving || !is_voter {
+        let is_holder = crate::joining::is_ca_key_holder(self.state.view().centre(), &voters, node);
+        if is_leaving || !is_holder {
             return Err(errors::permission_denied(error_text!("ca-key-voters-only")));
         }
         let secret_store = self.secret_store.clone();

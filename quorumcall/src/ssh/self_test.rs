@@ -81,6 +81,9 @@ fn prepare(node: &LocalNode, sshd: &SshdSettings, key_file: &Path) -> Result<Soc
     let key = fs::read_to_string(&public).map_err(|error| file_failure(&public, error))?;
 
     let file = node.dir.join(IDENTITY_FILE);
+    if !file.exists() {
+        return Err(failure(tr!("ssh-set-up-no-node"), tr!("ssh-set-up-no-node-remedy")));
+    }
     let Identity { principal, cluster, .. } =
         Identity::load(&file).map_err(|error| unusable_identity(&file, &error))?;
     let registered = retry(|| match allow_test_key(&node_socket(), key.trim()) {

@@ -136,13 +136,17 @@ fn sudo_command() -> String {
     shlex::try_join(words.iter().map(String::as_str)).unwrap_or_default()
 }
 
-/// Creates the login account. It loses its shell, so it must not be one that runs the machine.
+/// Creates the login account. It loses its shell, so it must not be one that is already in use.
 fn create_account(account: &str, node_user: &str) -> Result<(), Failure> {
     let caller = env::var("SUDO_USER").unwrap_or_default();
-    if ["root", SERVICE_ACCOUNT, node_user, &caller].contains(&account) {
+    let existing = Account::find(account);
+    let has_own_keys =
+        existing.as_ref().is_some_and(|it| it.home.join(".ssh/authorized_keys").exists())
+            && sshd::configured_account().as_deref() != Some(account);
+    if has_own_keys || ["root", SERVICE_ACCOUNT, node_user, &caller].contains(&account) {
         return Err(failure(tr!("ssh-account-in-use", account), tr!("ssh-account-remedy")));
     }
-    if Account::find(account).is_none() {
+    if existing.is_none() {
         // `*` disables passwords without locking the account, which sshd would reject.
         let options = ["--system", "--no-create-home", "--home-dir", "/", "--shell", "/bin/sh"];
         run("useradd", &[&options[..], &["--password", "*", account]].concat())

@@ -89,8 +89,13 @@ fn owner_of_the_second_site_needs_no_vote_administrator_or_quorum() {
     let error = error_of(&second, &["--identity", forged.to_str().unwrap(), "audit", "list"]);
     assert!(error.contains("E-NOT-PERMITTED"), "{error}");
 
+    // A site of release 0.1.6 has no link, and this start never becomes ready.
     process.stop();
-    let status = second.command(&["cluster", "status", "-o", "json"]).output().unwrap();
-    let nodes = &parsed(text(&status.stdout))["nodes"];
+    joined.stop();
+    fs::remove_dir_all(second.home.path().join(".config")).unwrap();
+    let _joined = second.spawn(&[]);
+    let status = || second.command(&["cluster", "status", "-o", "json"]).output().unwrap().stdout;
+    wait_until("a stale status", || text(&status()).contains("lviv"));
+    let nodes = &parsed(text(&status()))["nodes"];
     assert_eq!((&nodes[1]["site"], &nodes[1]["voter"]), (&json!("lviv"), &json!(false)));
 }

@@ -7,7 +7,7 @@ identity-owner-missing-remedy = the node writes this file once it has started an
 ## quorumcall ssh set-up
 
 ssh-account-create-remedy = create the account { $account } with the shell /bin/sh and without a password, and repeat the command
-ssh-account-in-use = the account { $account } runs this machine or its node, and would lose its shell
+ssh-account-in-use = the account { $account } runs this machine or its node, or has its own SSH keys, and would lose its shell
 ssh-account-invalid = expected up to 32 characters from a-z, 0-9 and -, beginning with a letter
 ssh-account-remedy = choose a new account with --account
 ssh-set-up-configured = sshd passes the log-ins of { $account } to the node in { $dir }.

@@ -3,7 +3,7 @@ identity-owner-expired-remedy = запустите узел, и он продл�
 identity-owner-missing-remedy = узел записывает этот файл после запуска, если обновление завершено; до тех пор укажите удостоверение администратора через --identity или создайте его на голосующем узле: `quorumcall node issue --authority { $dir }/authority.pem --principal ADMIN --endpoint HOST:PORT --out FILE`
 
 ssh-account-create-remedy = создайте учётную запись { $account } с оболочкой /bin/sh и без пароля и повторите команду
-ssh-account-in-use = учётная запись { $account } управляет этой машиной или её узлом и потеряла бы оболочку
+ssh-account-in-use = учётная запись { $account } управляет этой машиной или её узлом либо имеет собственные ключи SSH и потеряла бы оболочку
 ssh-account-invalid = ожидается до 32 символов из a-z, 0-9 и -, первый из которых — буква
 ssh-account-remedy = выберите новую учётную запись через --account
 ssh-set-up-configured = sshd передаёт входы { $account } узлу в { $dir }.

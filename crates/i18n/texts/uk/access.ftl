@@ -3,7 +3,7 @@ identity-owner-expired-remedy = запустіть вузол, і він пон�
 identity-owner-missing-remedy = вузол записує цей файл після запуску, якщо оновлення завершено; доти вкажіть посвідчення адміністратора через --identity або створіть його на вузлі з правом голосу: `quorumcall node issue --authority { $dir }/authority.pem --principal ADMIN --endpoint HOST:PORT --out FILE`
 
 ssh-account-create-remedy = створіть обліковий запис { $account } з оболонкою /bin/sh і без пароля та повторіть команду
-ssh-account-in-use = обліковий запис { $account } керує цією машиною або її вузлом і втратив би оболонку
+ssh-account-in-use = обліковий запис { $account } керує цією машиною чи її вузлом або має власні ключі SSH і втратив би оболонку
 ssh-account-invalid = очікується до 32 символів з a-z, 0-9 та -, перший з яких — літера
 ssh-account-remedy = виберіть новий обліковий запис через --account
 ssh-set-up-configured = sshd передає входи { $account } вузлу в { $dir }.

@@ -1,3 +1,4 @@
+# shellcheck shell=sh
 # Sets up SSH for a site that an ordinary user runs from a binary in their home directory.
 # Runs in private network, mount and PID namespaces. Arguments: the binary, and an empty directory.
 set -eux
@@ -44,6 +45,10 @@ serve
 # shellcheck disable=SC2086 # A command with its arguments.
 fails_with 'sudo /run/home/bin/quorumcall ssh set-up' $as_olena ssh set-up
 fails_with 'would lose its shell' set_up --account olena
+mkdir -p /run/petro/.ssh
+touch /run/petro/.ssh/authorized_keys
+useradd --home-dir /run/petro petro
+fails_with 'would lose its shell' set_up --account petro
 fails_with 'Include /etc/ssh/sshd_config.d' set_up
 printf 'Include /etc/ssh/sshd_config.d/*.conf\n%s\nAllowUsers olena\n' "$config" >/etc/ssh/sshd_config
 /usr/sbin/sshd -E /run/sshd.log
