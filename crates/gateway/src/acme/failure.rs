@@ -44,7 +44,7 @@ impl Cause {
         match self {
             Self::Dns => "add a DNS record for the name",
             Self::Connection => {
-                "open port 80 at each address of the name, and remove lost sites from DNS"
+                "point the name's DNS records only at running sites, and open port 80"
             }
             Self::WrongResponse => {
                 "point a site's name only at that site, and the centre's name only at sites that \

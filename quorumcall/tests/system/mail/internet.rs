@@ -24,8 +24,9 @@ pub fn replace_system_file(target: &str, file: &Path) {
 }
 
 pub struct Internet {
-    pub mail: MailServers,
+    /// Dropped first, because its log is in the mail servers' directory.
     pub pebble: Process,
+    pub mail: MailServers,
 }
 
 impl Internet {

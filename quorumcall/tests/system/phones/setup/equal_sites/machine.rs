@@ -15,7 +15,6 @@ use crate::world::expect_success;
 
 pub struct Machine {
     pub site: &'static str,
-    pub quorumcall: ServedSite,
     /// The phone of the site's agent, which is named after the site.
     pub phone: Phone,
     pub caller: Phone,
@@ -23,6 +22,8 @@ pub struct Machine {
     sshd: Option<Process>,
     asterisk: Asterisk,
     host: Host,
+    /// Dropped last, because its directory holds the processes' logs.
+    pub quorumcall: ServedSite,
 }
 
 /// Returns the configuration of an Asterisk that has a phone and a trunk, but nothing of Quorumcall's.

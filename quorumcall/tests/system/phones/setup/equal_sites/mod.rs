@@ -103,7 +103,7 @@ fn add_people(internet: &Internet, machine: &Machine) {
     quorumcall.run("apply -f people.toml --yes --reason people");
     for site in SITES {
         let link = quorumcall.run(&format!("identity invite {site}"));
-        let invitation = link.trim().strip_prefix(&format!("{CENTRE}/#welcome=")).expect(&link);
+        let invitation = link.trim().strip_prefix("/#welcome=").expect(&link);
         let body = json!({ "invitation": invitation, "password": PASSWORD }).to_string();
         let (origin, url) = (format!("Origin: {CENTRE}"), format!("{CENTRE}/seat/welcome"));
         internet.curl("root.pem", &["-H", &origin, "--json", &body, &url]);
