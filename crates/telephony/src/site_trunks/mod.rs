@@ -25,7 +25,7 @@ mod pbx;
 mod relay;
 mod sip;
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, PoisonError, RwLock};
 
 use client::Identity;
@@ -48,7 +48,15 @@ pub fn dial_string(site: &str, extension: &str) -> String {
 
 /// The names of Asterisk's PJSIP endpoints. Clones share them, and are equal.
 #[derive(Clone, Debug, Default)]
-pub struct PbxEndpoints(Arc<RwLock<BTreeSet<String>>>);
+pub struct PbxEndpoints(Arc<RwLock<EndpointNames>>);
+
+#[derive(Debug, Default)]
+struct EndpointNames {
+    /// ARI's list, which keeps a deleted endpoint until Asterisk restarts.
+    listed: BTreeSet<String>,
+    /// Whether each name that the relay has looked up is configured. Overrides `listed`.
+    configured: BTreeMap<String, bool>,
+}
 
 impl PartialEq for PbxEndpoints {
     fn eq(&self, other: &Self) -> bool {
@@ -63,11 +71,17 @@ impl PbxEndpoints {
     pub(crate) fn update(&self, response: &Value) {
         let Some(endpoints) = response.as_array() else { return };
         let names = endpoints.iter().filter_map(|endpoint| endpoint["resource"].as_str());
-        *self.0.write().unwrap_or_else(PoisonError::into_inner) = names.map(Into::into).collect();
+        let listed = names.map(Into::into).collect();
+        self.0.write().unwrap_or_else(PoisonError::into_inner).listed = listed;
+    }
+
+    fn set_configured(&self, configured: BTreeMap<String, bool>) {
+        self.0.write().unwrap_or_else(PoisonError::into_inner).configured = configured;
     }
 
     pub(crate) fn contains(&self, name: &str) -> bool {
-        self.0.read().unwrap_or_else(PoisonError::into_inner).contains(name)
+        let names = self.0.read().unwrap_or_else(PoisonError::into_inner);
+        names.configured.get(name).copied().unwrap_or_else(|| names.listed.contains(name))
     }
 }
 
@@ -141,5 +155,9 @@ mod tests {
         ] {
             assert_eq!(routes.endpoint("kyiv", phone, site).unwrap(), expected);
         }
+
+        // ARI still lists an endpoint that has been deleted.
+        routes.endpoints.set_configured([("dnipro".into(), false)].into());
+        assert!(routes.has_automatic_trunk("dnipro"));
     }
 }

@@ -1,5 +1,6 @@
 //! The relay's requests to the local Asterisk: the trunks' settings, and test calls.
 
+use std::collections::{BTreeMap, BTreeSet};
 use std::net::{IpAddr, SocketAddr};
 use std::time::Duration;
 
@@ -28,30 +29,34 @@ pub(super) struct RelaySettings {
     pub media_address: Option<IpAddr>,
 }
 
-/// Updates the list of Asterisk's endpoints, and returns the settings unless [`ENDPOINT`] is missing.
+/// Records which `sites` have hand-written trunks, and returns the settings unless [`ENDPOINT`] is
+/// missing.
 pub(super) async fn read_settings(
     config: &ConnectorConfig,
+    sites: &BTreeSet<String>,
 ) -> Result<Option<RelaySettings>, String> {
     let login = &config.asterisk;
-    let list =
-        ari_get(login, "/endpoints/PJSIP").await?.ok_or("Asterisk has no PJSIP endpoints")?;
-    config.phones.endpoints.update(&list);
-    if !config.phones.endpoints.contains(ENDPOINT) {
-        return Ok(None);
+    let endpoint = read_section(login, "endpoint", ENDPOINT).await?;
+    let mut configured = BTreeMap::from([(ENDPOINT.to_owned(), endpoint.is_some())]);
+    for site in sites {
+        configured.insert(site.clone(), read_section(login, "endpoint", site).await?.is_some());
     }
-    let contact = read_option(login, "aor", "contact").await?;
-    let media_address = read_option(login, "endpoint", "media_address").await?;
+    config.phones.endpoints.set_configured(configured);
+    let Some(endpoint) = endpoint else { return Ok(None) };
+    let aor = read_section(login, "aor", ENDPOINT).await?.unwrap_or_default();
     Ok(Some(RelaySettings {
-        listen: contact.strip_prefix("sip:").and_then(|address| address.parse().ok()),
-        media_address: media_address.parse().ok(),
+        listen: option_of(&aor, "contact").and_then(|uri| uri.strip_prefix("sip:")?.parse().ok()),
+        media_address: option_of(&endpoint, "media_address").and_then(|it| it.parse().ok()),
     }))
 }
 
-async fn read_option(login: &AriLogin, kind: &str, name: &str) -> Result<String, String> {
-    let path = format!("/asterisk/config/dynamic/res_pjsip/{kind}/{ENDPOINT}");
-    let options = ari_get(login, &path).await?.unwrap_or_default();
-    let option = options.as_array().into_iter().flatten().find(|it| it["attribute"] == name);
-    Ok(option.and_then(|option| option["value"].as_str()).unwrap_or_default().to_owned())
+async fn read_section(login: &AriLogin, kind: &str, name: &str) -> Result<Option<Value>, String> {
+    let name = encode_segment(name);
+    ari_get(login, &format!("/asterisk/config/dynamic/res_pjsip/{kind}/{name}")).await
+}
+
+fn option_of<'a>(section: &'a Value, name: &str) -> Option<&'a str> {
+    section.as_array()?.iter().find(|option| option["attribute"] == name)?["value"].as_str()
 }
 
 /// Calls `extension` at `site`, and plays a tone once it answers. Returns the channel's ARI path.

@@ -1,6 +1,6 @@
 //! Relays SIP between the local Asterisk and the nodes, and monitors the trunk to each site.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::future::pending;
 use std::net::{IpAddr, SocketAddr};
 use std::sync::Arc;
@@ -11,7 +11,7 @@ use proto::api::v1::{SipDatagram, SiteTrunkAttach};
 use tokio::net::UdpSocket;
 use tokio::sync::{Notify, watch};
 use tokio::task::JoinSet;
-use tokio::time::{Instant, MissedTickBehavior, interval, sleep, timeout};
+use tokio::time::{Instant, MissedTickBehavior, interval, sleep};
 use upstream::discovery::NodeAddress;
 use upstream::service_health::{FailureKind, ServiceHandle, ServiceKind};
 
@@ -40,14 +40,18 @@ pub(super) struct RelayContext {
 /// Runs a relay for as long as Asterisk has the trunks' endpoint. Never returns.
 pub(super) async fn run(context: RelayContext) {
     let (settings, relocate) = (watch::Sender::new(None), Notify::new());
+    let (sites, mut known_sites) = watch::channel(BTreeSet::new());
     let poll = async {
         loop {
+            let sites = known_sites.borrow_and_update().clone();
             // An unreachable PBX has its own alarm.
-            if let Ok(new) = pbx::read_settings(&context.config).await {
+            if let Ok(new) = pbx::read_settings(&context.config, &sites).await {
                 settings.send_if_modified(|old| std::mem::replace(old, new) != new);
             }
-            if timeout(SETTINGS_INTERVAL, context.asterisk_connected.notified()).await.is_ok() {
-                relocate.notify_one();
+            tokio::select! {
+                () = sleep(SETTINGS_INTERVAL) => {}
+                _ = known_sites.changed() => {}
+                () = context.asterisk_connected.notified() => relocate.notify_one(),
             }
         }
     };
@@ -57,7 +61,9 @@ pub(super) async fn run(context: RelayContext) {
             let current = *changes.borrow_and_update();
             let relay = async {
                 match current {
-                    Some(settings) => Relay::bind(&context, settings).await.run(&relocate).await,
+                    Some(settings) => {
+                        Relay::bind(&context, &sites, settings).await.run(&relocate).await
+                    }
                     None => pending().await,
                 }
             };
@@ -84,6 +90,8 @@ struct Peer {
 
 struct Relay<'a> {
     context: &'a RelayContext,
+    /// Publishes the peers' sites, whose hand-written trunks are then looked up.
+    sites: &'a watch::Sender<BTreeSet<String>>,
     socket: UdpSocket,
     address: SocketAddr,
     /// Asterisk's SIP address. Messages from any other are dropped.
@@ -98,7 +106,11 @@ struct Relay<'a> {
 
 impl<'a> Relay<'a> {
     /// Waits until the relay's address is free, as when the previous connector has exited.
-    async fn bind(context: &'a RelayContext, settings: RelaySettings) -> Self {
+    async fn bind(
+        context: &'a RelayContext,
+        sites: &'a watch::Sender<BTreeSet<String>>,
+        settings: RelaySettings,
+    ) -> Self {
         let (config, mut alarm) = (&context.config, None);
         let (socket, address) = loop {
             let why = match settings.listen {
@@ -119,6 +131,7 @@ impl<'a> Relay<'a> {
         let attach = SiteTrunkAttach { site: config.site.to_string(), media_address };
         Self {
             context,
+            sites,
             socket,
             address,
             asterisk: None,
@@ -243,6 +256,9 @@ impl<'a> Relay<'a> {
                 (TrunkHealth::default(), config.services.register(ServiceKind::SiteTrunk, &site))
             };
             peer.trunk.get_or_insert_with(register).0.set_route(route);
+        }
+        if !self.sites.borrow().iter().eq(self.peers.keys()) {
+            self.sites.send_replace(self.peers.keys().cloned().collect());
         }
         self.locate_asterisk();
     }
