@@ -22,7 +22,7 @@ fn make_dnipro_a_witness(s: &mut Scene) {
 
 fn session_site(s: &Scene) -> &SiteId {
     let session = s.centre.agent(&agent("anna")).unwrap().live_session().unwrap();
-    s.centre.tables().site(session.site).id()
+    s.centre.tables().site(session.host).id()
 }
 
 #[test]
@@ -62,7 +62,7 @@ fn relayed_agent_is_offered_only_contacts_of_the_lost_site() {
 }
 
 #[test]
-fn agent_of_a_site_without_a_connector_works_at_the_site_of_the_node() {
+fn session_of_a_site_without_a_connector_is_not_relayed() {
     let mut s = anna_in_kyiv(Scene::new());
     s.drain("dnipro");
     s.lose("kyiv");

@@ -89,8 +89,10 @@ fn local_first_does_not_wait_for_lost_site() {
 }
 
 #[test]
-fn agent_site_follows_session() {
-    let mut s = scene_with(SitePolicy::LocalFirst { spill_after: seconds(600) });
+fn agent_site_follows_session_below_level_7() {
+    let mut s = Scene::at_level(6);
+    let site_policy = SitePolicy::LocalFirst { spill_after: seconds(600) };
+    s.put_queue(QueueConfig { site_policy, ..queue_config("billing") });
     s.put_agent(roster_entry("anna", "lviv", &[("billing", 1)]));
     s.log_in("anna", "kyiv");
     s.set_ready("anna");

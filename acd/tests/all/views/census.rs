@@ -29,8 +29,8 @@ fn five_agents() -> Scene {
     s.connect("c1");
     s.add_ready_agent("boris", "kyiv", &[("billing", 1)]);
     s.not_ready("boris", "lunch");
-    s.put_agent(roster_entry("vira", "dnipro", &[("billing", 1)]));
-    s.log_in("vira", "lviv");
+    s.put_agent(roster_entry("vira", "lviv", &[("billing", 1)]));
+    s.log_in("vira", "kyiv");
     s.lose_session("vira");
     s.put_agent(roster_entry("taras", "dnipro", &[("billing", 1)]));
     s.add_ready_agent("zoya", "kyiv", &[("billing", 1)]);
@@ -57,7 +57,7 @@ fn agent_is_counted_once_per_queue_and_site() {
     assert_eq!(
         site_of(&s, "lviv").agents,
         lviv,
-        "the agent counts at the site of the last session"
+        "the agent counts where she works, not where her session was"
     );
     let dnipro = AgentCounts { offline: 1, ..AgentCounts::default() };
     assert_eq!(site_of(&s, "dnipro").agents, dnipro, "the agent counts at the home site");
