@@ -25,12 +25,13 @@ impl Centre {
 
     /// Returns whether an accepted call stays with an agent whose session is lost. Ending the offer
     /// would not help the customer: an outbound call has no other agent, and an unreachable
-    /// connector rings none.
+    /// connector rings none. An island starts by losing all sessions and streams.
     pub(crate) fn outlasts_session(&self, contact: &Contact, with: Engagement) -> bool {
         let site = self.site_of_connector(&contact.ingress).and_then(|id| self.site(id));
         self.has_late_result(contact)
             && self.agents.get(with.agent).live_session().is_none()
             && (contact.is_outgoing()
+                || self.island.is_some()
                 || self.is_ingress_detached(&contact.ingress)
                 || site.is_some_and(|site| site.state == SiteState::Lost))
     }
