@@ -274,7 +274,8 @@ fn call_is_merged_from_every_stage() {
     let stages: [Stage; 7] = [
         ("queued", |island| island.not_ready("anna", "lunch"), "queued"),
         ("offered", |_| {}, "offered"),
-        ("accepted", |island| island.accept("c1"), "offered"),
+        // The connector may bridge the call during the merge.
+        ("accepted", |island| island.accept("c1"), "accepted"),
         ("connected", |island| island.connect("c1"), "connected"),
         (
             "held",
