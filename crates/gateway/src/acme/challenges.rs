@@ -17,13 +17,16 @@ use axum::routing::get;
 use client::{Client, ClientError, Identity};
 use proto::api::v1::AcmeChallenge;
 use tokio::sync::{Mutex, watch};
-use tokio::time::Instant;
+use tokio::time::{Instant, sleep};
 use upstream::channels::ChannelDirectory;
 
 use crate::addresses::host_of;
 
 /// A lookup may wait for two exchanges, and CAs allow at least 10 s.
 const EXCHANGE_TIMEOUT: Duration = Duration::from_secs(2);
+/// A site that has just started may reach no node yet, and a failed validation costs a minute.
+const PUBLISH_ATTEMPTS: u32 = 5;
+const PUBLISH_RETRY_DELAY: Duration = Duration::from_secs(1);
 
 /// The pending challenges of this gateway and, for the centre's name, of the others.
 pub(super) struct Challenges {
@@ -53,11 +56,16 @@ impl Challenges {
         let (domain, key_authorization) = (domain.to_owned(), key_authorization.to_owned());
         let challenge = AcmeChallenge { domain, key_authorization };
         self.own.send_modify(|own| own.push(challenge.clone()));
-        if self.centre_name.as_ref() == Some(&challenge.domain)
-            && !self.shared.lock().await.exchange(&self.identity, Some(challenge)).await
-        {
-            tracing::warn!("no node stored the ACME challenge, so only this site can answer it");
+        if self.centre_name.as_ref() != Some(&challenge.domain) {
+            return;
         }
+        for _ in 0..PUBLISH_ATTEMPTS {
+            if self.shared.lock().await.exchange(&self.identity, Some(challenge.clone())).await {
+                return;
+            }
+            sleep(PUBLISH_RETRY_DELAY).await;
+        }
+        tracing::warn!("no node stored the ACME challenge, so only this site can answer it");
     }
 
     pub fn clear(&self) {

@@ -97,9 +97,9 @@ fn add_people(internet: &Internet, machine: &Machine) {
     };
     let others = "[[queue]]\nid = 'reserve'\nname = 'Reserve'\n[[principal]]\nid = 'olena'\nroles = ['operator']\n";
     let quorumcall = &machine.quorumcall;
-    fs::write(quorumcall.home.path().join("people.toml"), SITES.map(agent).concat() + others)
-        .unwrap();
     quorumcall.run("config owner file queue agent principal --yes --reason people");
+    let centre = quorumcall.run("config export") + &SITES.map(agent).concat() + others;
+    fs::write(quorumcall.home.path().join("people.toml"), centre).unwrap();
     quorumcall.run("apply -f people.toml --yes --reason people");
     for site in SITES {
         let link = quorumcall.run(&format!("identity invite {site}"));
