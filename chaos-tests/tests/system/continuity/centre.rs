@@ -147,12 +147,15 @@ impl Centre {
         }
         self.sites.iter().for_each(SiteLab::boot_pbx);
         self.write("centre.toml", &config::centre());
-        self.change("apply -f centre.toml --prune");
+        self.change("config owner file --all");
+        self.change("apply -f centre.toml");
         for site in Site::ALL {
             let gateway = config::gateway(site, &self.dir, &self.mail.path("ca.pem"));
             self.write(&format!("{site}/data/gateway.toml"), &gateway);
-            self.restart_site(site);
+            self[site].serve.stop();
         }
+        // Restarted in turn, each site would be lost, and would return only after 30 s.
+        Site::ALL.into_iter().for_each(|site| self.start_site(site, ""));
         let logs = || Site::ALL.map(|site| self.site_log(site)).concat();
         wait_until("the mailbox", || logs().find("mail folder opened"));
         self.wait_until_in_service();
