@@ -99,7 +99,7 @@ function row(site, signal) {
 export async function showMaintenance(panel, signal) {
   async function refresh() {
     /** @type {{sites: Site[]}} */
-    const response = await get('/v1/sites')
+    const response = await get('/v1/sites', {limit: 1000})
     const rows = response.sites.map(site => row(site, signal))
     patch(panel, card({title: t('drain-title'), class: 'admin-card config-card'}, h('ul', {class: 'setup-list'}, rows)))
     return response
