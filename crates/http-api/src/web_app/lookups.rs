@@ -380,9 +380,8 @@ mod tests {
         };
         let url = "https://crm.example/?phone=%2B380441234567";
         assert_eq!(shown(url), json!({ "url": url, "framed": true, "by_hand": false }));
-        for near in
-            ["https://crm.desk.example/", "https://Kyiv.desk.example:8443?a", "javascript:a"]
-        {
+        assert_ne!(shown("https://crm.desk.example/"), Value::Null, "cookies are host-only");
+        for near in ["https://desk.example/", "https://Kyiv.desk.example:8443?a", "javascript:a"] {
             assert_eq!(shown(near), Value::Null, "{near}");
         }
     }
