@@ -71,7 +71,7 @@ impl SshdSettings {
         let reloaded = match ["ssh", "sshd"].into_iter().find(is_active) {
             Some(unit) => run("systemctl", &["reload", unit]).map(drop),
             None => self.pid().map_or(Ok(()), |pid| {
-                kill_process(pid, Signal::HUP).map_err(|error| format!("sshd: {error}"))
+                kill_process(pid, Signal::HUP).map_err(|error| error.to_string())
             }),
         };
         reloaded.map_err(|why| failure(why, tr!("ssh-set-up-reload-remedy")))

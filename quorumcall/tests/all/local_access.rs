@@ -97,5 +97,5 @@ fn owner_of_the_second_site_needs_no_vote_administrator_or_quorum() {
     let status = || second.command(&["cluster", "status", "-o", "json"]).output().unwrap().stdout;
     wait_until("a stale status", || text(&status()).contains("lviv"));
     let nodes = &parsed(text(&status()))["nodes"];
-    assert_eq!((&nodes[1]["site"], &nodes[1]["voter"]), (&json!("lviv"), &json!(false)));
+    assert_eq!((&nodes[1]["site"], &nodes[1]["role"]), (&json!("lviv"), &json!("learner")));
 }
