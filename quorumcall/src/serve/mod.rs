@@ -169,6 +169,8 @@ async fn start_node(
     }
     let config = check(dir)?;
     restore::check_advertised_address(dir, args)?;
+    // Commands are needed most while the site waits for a quorum or a certificate.
+    cli::connection::register_local_site(&dir.node_dir());
     Ok((NodeProcess::start(dir, &args.run, lock)?, config))
 }
 
@@ -213,7 +215,6 @@ async fn run_witness(dir: &mut SiteDirectory, stop: impl Future<Output = ()>) {
         }
         dir.confirm_addresses();
         say(&tr!("serve-witness-running", site = dir.settings.site));
-        cli::connection::register_local_site(&dir.node_dir());
         launch_options::store(dir).await;
         pending().await
     };

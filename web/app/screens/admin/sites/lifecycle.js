@@ -26,6 +26,9 @@ function showJoinCommand(title, {command, host}, {installation}, note) {
   return showSecret({title, label: t('setup-command'), secret: command ?? null, usage: usage.filter(Boolean).join(' ')})
 }
 
+/** Makes a sentence of a line that is worded for the command line. @param {string} line */
+const sentence = line => `${line.charAt(0).toUpperCase()}${line.slice(1)}.`
+
 /** @param {string} installation */
 const serviceNote = installation => installation === 'service' && t('sites-service-options')
 
@@ -118,8 +121,8 @@ export async function removeSite(site, signal) {
     body: planOf(
       h(
         'ul',
-        null,
-        plan.consequences.map(line => h('li', null, line)),
+        {class: 'stack'},
+        plan.consequences.map(line => h('li', null, sentence(line))),
       ),
       plan.loses_tolerance && field({label: t('sites-remove-fewer'), name: 'fewer', type: 'checkbox', required: true}),
       field({label: t('sites-remove-name', {site}), name: 'site', required: true, autocomplete: 'off'}),
@@ -139,7 +142,7 @@ export async function removeSite(site, signal) {
           throw error
         })
         if (state === 'removed') return toast(t('sites-removed', {site}))
-        setText(progress, `${detail ?? ''}. ${t('sites-remove-keep-open')}`)
+        setText(progress, `${sentence(detail ?? '')} ${t('sites-remove-keep-open')}`)
         await new Promise(resolve => setTimeout(resolve, state === 'in-use' ? IN_USE_INTERVAL_MS : POLL_INTERVAL_MS))
       }
       return false
