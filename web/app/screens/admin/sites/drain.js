@@ -79,6 +79,7 @@ const returnToService = (site, signal) =>
 /** @param {Site} site @param {AbortSignal} signal */
 function row(site, signal) {
   const {state} = site
+  const tone = state === 'active' ? 'good' : state === 'lost' ? 'bad' : 'warn'
   const actions = hasRole('operator') && [
     ['active', 'suspect', 'returning'].includes(state) &&
       button(t('drain-start'), {key: 'drain', small: true, onclick: () => drain(site, signal)}),
@@ -90,8 +91,7 @@ function row(site, signal) {
     {key: site.site, class: 'setup-row'},
     h('span', {class: 'glyph is-neutral'}, icon('site')),
     h('div', {class: 'lines'}, h('b', null, site.name), h('small', null, site.site)),
-    badge(t(`drain-state-${state}`), state === 'active' ? 'good' : state === 'lost' ? 'bad' : 'warn', {dot: true}),
-    actions,
+    h('div', {class: 'row setup-row__actions'}, badge(t(`drain-state-${state}`), tone, {dot: true}), actions),
   )
 }
 
