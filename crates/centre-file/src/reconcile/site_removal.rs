@@ -382,13 +382,13 @@ mod tests {
             "agent = [{ id = 'anna', name = 'A', home_site = 'lviv', phone = '201' }]\n\
              principal = [{ id = 'crm', roles = ['ingress'], site = 'lviv' }]\n\
              queue = [{ id = 'sales', name = 'S', site_policy = { shares = { kyiv = 2, lviv = 1 } }, \
-             step = [{ sites = ['lviv'] }, { after = '10s', sites = ['kyiv', 'lviv'] }] }]",
+             step = [{ after = '0s', sites = ['lviv'] }, { after = '10s', sites = ['kyiv', 'lviv'] }] }]",
         );
         let expected = centre(
             "agent = [{ id = 'anna', name = 'A', home_site = 'kyiv' }]\n\
              principal = [{ id = 'crm', roles = ['ingress'], site = 'kyiv' }]\n\
              queue = [{ id = 'sales', name = 'S', site_policy = { shares = { kyiv = 3 } }, \
-             step = [{ sites = ['kyiv'] }, { after = '10s', sites = ['kyiv'] }] }]",
+             step = [{ after = '0s', sites = ['kyiv'] }, { after = '10s', sites = ['kyiv'] }] }]",
         );
         let [kyiv, lviv] = ["kyiv", "lviv"].map(|id| SiteId::new(id).unwrap());
         let after: Vec<_> = before.into_iter().map(|it| rehome(it, &lviv, &kyiv)).collect();
