@@ -35,7 +35,7 @@ pub(crate) enum PromptLine {
 /// The sorted names of the commands that run only in a shell and are defined in crates that depend
 /// on this one. A test in `quorumcall` checks the list against its CLI. The console handles
 /// `explain` itself.
-pub const SHELL_COMMANDS: [&str; 20] = [
+pub const SHELL_COMMANDS: [&str; 21] = [
     "bench",
     "completions",
     "console",
@@ -56,6 +56,7 @@ pub const SHELL_COMMANDS: [&str; 20] = [
     "replay",
     "serve",
     "snapshot restore",
+    "ssh",
 ];
 
 /// Drops a pre-filled option that the operator replaced, as in `--until --for 2h`, and joins
