@@ -59,7 +59,8 @@ const GATEWAY: &str = include_str!("../../../deploy/asterisk/gateway.toml");
 pub(crate) fn file_names() -> impl Iterator<Item = &'static str> {
     let optional =
         [moved::FILE, softphone::ENDPOINT.name, softphone::NAT.name, endpoints::ADDITIONS.name];
-    SAMPLES.iter().chain(&site_trunks::FILES).map(|sample| sample.name).chain(optional)
+    // A file's first `#include` must be removed last, or a missing final line break is not restored.
+    optional.into_iter().chain(site_trunks::FILES.iter().chain(&SAMPLES).map(|sample| sample.name))
 }
 
 /// The parts of the existing configuration that the generated files depend on.
