@@ -316,6 +316,9 @@ pub const UNSERVED_CUSTOMERS: u32 = 7;
 /// The feature level from which callers lost with their PBX are rescued by default, sites with a PBX
 /// have island mode, and an island's late records are merged.
 pub const DEFAULT_RESCUE: u32 = 7;
+/// The feature level from which an accepted call waits for its unreachable connector's report, and
+/// a call without a report is not recorded as unreached.
+pub const LATE_CALL_RESULTS: u32 = 7;
 /// The feature level from which a customer's message waits until an agent has read it.
 pub const WAITING_MESSAGES: u32 = 7;
 /// The feature level from which a contact's files last as long as its record.
@@ -340,5 +343,16 @@ pub const DEFAULT_HOLDERS: u32 = 7;
 pub const AGENT_INITIATED: u32 = 7;
 /// The feature level from which an agent who logs in by phone is offered only calls.
 pub const VOICE_ONLY_SESSIONS: u32 = 7;
+/// The feature level from which nodes relay the signalling of calls between sites.
+pub const SITE_TRUNKS: u32 = 7;
 /// The feature level from which an agent's time is split among the intervals that it spans.
 pub const SPLIT_AGENT_TIME: u32 = 7;
+/// The feature level from which the cluster records which gateways serve the centre's DNS name.
+pub const SHARED_DNS_NAME: u32 = 7;
+/// The feature level from which the owner of a node's directory is an implicit principal.
+pub const LOCAL_OWNERS: u32 = 7;
+/// The feature level from which the role `operator` can move agents.
+pub const OPERATOR_MOVES: u32 = 7;
+/// The feature level from which an agent works at their own site, whichever site carries their
+/// session, and a drain takes agents off duty only on request.
+pub const WORK_SITES: u32 = 7;

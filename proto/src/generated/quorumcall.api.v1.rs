@@ -1330,6 +1330,10 @@ pub struct ClusterStatus {
     /// The connector that must place the running drill's test call. Empty if no test call is due.
     #[prost(string, tag = "25")]
     pub test_call_connector: ::prost::alloc::string::String,
+    /// The host:port addresses that a client should store: the DNS names of the sites that `quorumcall serve`
+    /// runs, which outlast their machines, and then the nodes' addresses. Empty up to release 0.1.6.
+    #[prost(string, repeated, tag = "340")]
+    pub endpoints: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
 /// A node's status, as seen by the responding node.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -1497,6 +1501,10 @@ pub struct SiteStatus {
     /// Lists the 8 sites with the most such agents.
     #[prost(message, repeated, tag = "20")]
     pub agents_at: ::prost::alloc::vec::Vec<AgentsAtSite>,
+    /// The contacts and offers that the site's drain waits for. Absent without a drain, and below
+    /// feature level 7, where the drain waits for `engaged`.
+    #[prost(uint32, optional, tag = "41")]
+    pub drain_work: ::core::option::Option<u32>,
 }
 /// The agents of one home site that have their sessions at one site, possibly their own.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -1635,9 +1643,39 @@ pub struct SiteImpact {
     /// could handle some kind of work, or the node runs an earlier release.
     #[prost(uint64, optional, tag = "17")]
     pub load_back_per_mille: ::core::option::Option<u64>,
+    /// What depends on the site's servers. The other figures describe the site's agents, wherever their
+    /// sessions are. Absent below feature level 7, where both are the same.
+    #[prost(message, optional, tag = "41")]
+    pub servers: ::core::option::Option<site_impact::ServerUse>,
 }
 /// Nested message and enum types in `SiteImpact`.
 pub mod site_impact {
+    /// The agents and contacts that a drain for maintenance affects.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct ServerUse {
+        /// Connected sessions on the site's nodes, which move to other sites.
+        #[prost(uint32, tag = "1")]
+        pub sessions: u32,
+        /// Logged-in agents with desk phones on the site's PBX, who get no calls during a drain.
+        #[prost(uint32, tag = "2")]
+        pub desk_phones: u32,
+        /// The contacts that a drain waits for: offered or connecting, in conversation, and in wrap-up.
+        /// During an off-duty drain, they include all contacts of the site's agents.
+        #[prost(uint32, tag = "3")]
+        pub offered: u32,
+        #[prost(uint32, tag = "4")]
+        pub talking: u32,
+        #[prost(uint32, tag = "5")]
+        pub wrapping_up: u32,
+        /// Whether another site is in service and has a node that accepts sessions.
+        #[prost(bool, tag = "6")]
+        pub has_other_host: bool,
+        /// The queues in which only the agents of `desk_phones` take calls, ordered by id.
+        #[prost(string, repeated, tag = "7")]
+        pub queues_without_phones: ::prost::alloc::vec::Vec<
+            ::prost::alloc::string::String,
+        >,
+    }
     /// The predicted impact on a queue. Load is waiting plus handled contacts divided by the
     /// concurrent capacity of ready agents, in thousandths, summed over media.
     #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -1871,6 +1909,10 @@ pub struct AgentStatus {
     /// average. Absent if it never does.
     #[prost(uint64, optional, tag = "19")]
     pub long_from_ms: ::core::option::Option<u64>,
+    /// What keeps offers from the agent, apart from presence and workload. Absent if nothing does, and
+    /// below feature level 7.
+    #[prost(message, optional, tag = "41")]
+    pub offer_block: ::core::option::Option<OfferBlock>,
 }
 /// Nested message and enum types in `AgentStatus`.
 pub mod agent_status {
@@ -1887,6 +1929,35 @@ pub mod agent_status {
         #[prost(string, tag = "3")]
         pub queue: ::prost::alloc::string::String,
     }
+}
+/// What keeps offers from a logged-in agent, apart from their presence and workload.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct OfferBlock {
+    /// `off-duty`, `maintenance`, `site-down`, `site-returning`, `no-queues`, `no-capacity`,
+    /// `missed-offers`, `phone-drained` or `no-softphone`. Later releases may add causes.
+    #[prost(string, tag = "1")]
+    pub cause: ::prost::alloc::string::String,
+    /// The site that the cause concerns, if any.
+    #[prost(string, optional, tag = "2")]
+    pub site: ::core::option::Option<::prost::alloc::string::String>,
+    /// Whether the agent gets no offers at all. Otherwise, they get only the contacts of `site`
+    /// (`site-down`, `site-returning`), or no calls (`phone-drained`, `no-softphone`).
+    #[prost(bool, tag = "3")]
+    pub total: bool,
+}
+/// The session section `availability`: whether offers can reach the agent through this session.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct Availability {
+    /// Absent if nothing keeps offers from the agent.
+    #[prost(message, optional, tag = "1")]
+    pub block: ::core::option::Option<OfferBlock>,
+    /// The site at which the agent works. Absent if it is the site of the session's node.
+    #[prost(string, optional, tag = "2")]
+    pub work_site: ::core::option::Option<::prost::alloc::string::String>,
+    /// The sites in service, ordered by id, if the session's node is at a drained site. Open a new
+    /// session at one of them: it inherits the agent's contacts. Empty below feature level 7.
+    #[prost(string, repeated, tag = "3")]
+    pub move_to: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
 /// A live contact.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -2335,6 +2406,9 @@ pub struct BackupStatus {
     /// The time by which the automatic backups that exist now will have expired, if backups continue. Absent without any.
     #[prost(uint64, optional, tag = "11")]
     pub expire_by_ms: ::core::option::Option<u64>,
+    /// The former destinations whose backups have not expired, without their secrets.
+    #[prost(message, repeated, tag = "30")]
+    pub former: ::prost::alloc::vec::Vec<super::super::stored::v1::OffSiteBackups>,
 }
 /// The backups on a node's own disk.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -2345,7 +2419,7 @@ pub struct NodeBackupStatus {
     /// Its site.
     #[prost(string, tag = "2")]
     pub site: ::prost::alloc::string::String,
-    /// Whether the site is down or the node is being retired, so that no backup is expected.
+    /// Whether the node is down or being retired, so that no backup is expected.
     #[prost(bool, tag = "3")]
     pub is_inactive: bool,
     /// Absent until the node has reported.
@@ -2377,7 +2451,7 @@ pub struct SubmitBackupRequest {
     /// The reason, 1-200 bytes. Absent if none was given.
     #[prost(string, optional, tag = "2")]
     pub reason: ::core::option::Option<::prost::alloc::string::String>,
-    /// Required: `start`, `confirm_key` or `delete_destination`.
+    /// Required: `start`, `confirm_key`, `delete_destination` or `abandon_destination`.
     #[prost(message, optional, tag = "3")]
     pub command: ::core::option::Option<super::super::stored::v1::BackupCommand>,
 }
@@ -2429,14 +2503,41 @@ pub struct ExportRecoveryKeyResponse {
     pub fingerprint: ::prost::alloc::string::String,
 }
 /// A request to test the stored off-site destination.
-#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct TestBackupDestinationRequest {}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct TestBackupDestinationRequest {
+    /// Required from clients.
+    #[prost(message, optional, tag = "1")]
+    pub request: ::core::option::Option<super::super::stored::v1::Request>,
+}
 /// A successful test.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct TestBackupDestinationResponse {
     /// The node that ran the test.
     #[prost(uint64, tag = "1")]
     pub node: u64,
+}
+/// A request for the options that a new machine inherits.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct GetSiteOptionsRequest {
+    /// The machine's site, which need not exist.
+    #[prost(string, tag = "1")]
+    pub site: ::prost::alloc::string::String,
+}
+/// The options that a new machine inherits.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct GetSiteOptionsResponse {
+    /// The site's options for `quorumcall serve`, or else another site's, as TOML without secrets. Empty if no site has any.
+    #[prost(string, tag = "1")]
+    pub serve_toml: ::prost::alloc::string::String,
+    /// Whether `serve_toml` is the site's own.
+    #[prost(bool, tag = "2")]
+    pub is_own: bool,
+    /// Whether the site's own options are a witness's.
+    #[prost(bool, tag = "3")]
+    pub is_witness: bool,
+    /// The site's `gateway.toml`. Only for the site's nodes with the role of a voter, and from a node that holds the CA key.
+    #[prost(message, optional, tag = "4")]
+    pub gateway_toml: ::core::option::Option<BackupSecret>,
 }
 /// The options with which a site runs.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -2545,7 +2646,7 @@ pub mod automatic_backups_client {
             let request = crate::rpc::encode_request(request.into_request());
             crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
-        /// Requests a backup, confirms the recovery key, or deletes the off-site destination.
+        /// Requests a backup, confirms the recovery key, deletes the off-site destination, or abandons a former one.
         pub async fn submit(
             &mut self,
             request: impl tonic::IntoRequest<super::SubmitBackupRequest>,
@@ -2554,7 +2655,7 @@ pub mod automatic_backups_client {
             let request = crate::rpc::encode_request(request.into_request());
             crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
-        /// Encrypts and stores the secret access key. Requires the admin role, and a node that holds the CA key.
+        /// Encrypts and stores the secret access key. Requires the admin role, and a node that holds the recovery key.
         pub async fn set_secret(
             &mut self,
             request: impl tonic::IntoRequest<super::SetBackupSecretRequest>,
@@ -2563,7 +2664,7 @@ pub mod automatic_backups_client {
             let request = crate::rpc::encode_request(request.into_request());
             crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
-        /// Returns the recovery key, after writing an audit entry. Requires the admin role, and a node that holds the CA key.
+        /// Returns the recovery key, after writing an audit entry. Requires the admin role, and a node that holds the key.
         pub async fn export_key(
             &mut self,
             request: impl tonic::IntoRequest<super::ExportRecoveryKeyRequest>,
@@ -2575,7 +2676,7 @@ pub mod automatic_backups_client {
             let request = crate::rpc::encode_request(request.into_request());
             crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
-        /// Writes, reads and deletes an object at the off-site destination, from the uploader. Requires the admin role.
+        /// Writes, reads and deletes an object at the off-site destination, from the uploader. Requires the admin role, and is audited.
         /// Fails with FAILED_PRECONDITION if the destination is unusable.
         pub async fn test_destination(
             &mut self,
@@ -2595,6 +2696,18 @@ pub mod automatic_backups_client {
             request: impl tonic::IntoRequest<super::SetSiteOptionsRequest>,
         ) -> std::result::Result<tonic::Response<super::Answer>, tonic::Status> {
             let path = "/quorumcall.api.v1.AutomaticBackups/SetSiteOptions";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
+        }
+        /// Returns the options that a new machine of a site inherits. Requires the admin role, or a node's certificate.
+        pub async fn get_site_options(
+            &mut self,
+            request: impl tonic::IntoRequest<super::GetSiteOptionsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::GetSiteOptionsResponse>,
+            tonic::Status,
+        > {
+            let path = "/quorumcall.api.v1.AutomaticBackups/GetSiteOptions";
             let request = crate::rpc::encode_request(request.into_request());
             crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
@@ -2619,17 +2732,17 @@ pub mod automatic_backups_server {
             &self,
             request: tonic::Request<super::GetBackupStatusRequest>,
         ) -> std::result::Result<tonic::Response<super::BackupStatus>, tonic::Status>;
-        /// Requests a backup, confirms the recovery key, or deletes the off-site destination.
+        /// Requests a backup, confirms the recovery key, deletes the off-site destination, or abandons a former one.
         async fn submit(
             &self,
             request: tonic::Request<super::SubmitBackupRequest>,
         ) -> std::result::Result<tonic::Response<super::Answer>, tonic::Status>;
-        /// Encrypts and stores the secret access key. Requires the admin role, and a node that holds the CA key.
+        /// Encrypts and stores the secret access key. Requires the admin role, and a node that holds the recovery key.
         async fn set_secret(
             &self,
             request: tonic::Request<super::SetBackupSecretRequest>,
         ) -> std::result::Result<tonic::Response<super::Answer>, tonic::Status>;
-        /// Returns the recovery key, after writing an audit entry. Requires the admin role, and a node that holds the CA key.
+        /// Returns the recovery key, after writing an audit entry. Requires the admin role, and a node that holds the key.
         async fn export_key(
             &self,
             request: tonic::Request<super::ExportRecoveryKeyRequest>,
@@ -2637,7 +2750,7 @@ pub mod automatic_backups_server {
             tonic::Response<super::ExportRecoveryKeyResponse>,
             tonic::Status,
         >;
-        /// Writes, reads and deletes an object at the off-site destination, from the uploader. Requires the admin role.
+        /// Writes, reads and deletes an object at the off-site destination, from the uploader. Requires the admin role, and is audited.
         /// Fails with FAILED_PRECONDITION if the destination is unusable.
         async fn test_destination(
             &self,
@@ -2652,6 +2765,14 @@ pub mod automatic_backups_server {
             &self,
             request: tonic::Request<super::SetSiteOptionsRequest>,
         ) -> std::result::Result<tonic::Response<super::Answer>, tonic::Status>;
+        /// Returns the options that a new machine of a site inherits. Requires the admin role, or a node's certificate.
+        async fn get_site_options(
+            &self,
+            request: tonic::Request<super::GetSiteOptionsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::GetSiteOptionsResponse>,
+            tonic::Status,
+        >;
     }
     /// Manages automatic backups. `Administration.Configure` creates and changes the off-site destination.
     #[derive(Debug)]
@@ -2736,6 +2857,7 @@ pub mod automatic_backups_server {
                 "/quorumcall.api.v1.AutomaticBackups/ExportKey" => crate::rpc::dispatch!(self, <T as AutomaticBackups>::export_key, req),
                 "/quorumcall.api.v1.AutomaticBackups/TestDestination" => crate::rpc::dispatch!(self, <T as AutomaticBackups>::test_destination, req),
                 "/quorumcall.api.v1.AutomaticBackups/SetSiteOptions" => crate::rpc::dispatch!(self, <T as AutomaticBackups>::set_site_options, req),
+                "/quorumcall.api.v1.AutomaticBackups/GetSiteOptions" => crate::rpc::dispatch!(self, <T as AutomaticBackups>::get_site_options, req),
                 _ => {
                     Box::pin(async move {
                         let mut response = http::Response::new(
@@ -3505,6 +3627,14 @@ pub mod weakness {
         BelowTarget = 14,
         /// The queue `subject` falls below its target at the forecast peak.
         BelowTargetAtPeak = 15,
+        /// No gateway is reachable under the centre's DNS name `subject`. Since feature level 7, like the following kinds.
+        Name = 16,
+        /// No gateway has the file that the key `subject` of `gateway.toml` names.
+        File = 17,
+        /// No gateway has the table or key `subject` of `gateway.toml`.
+        Setting = 18,
+        /// No site offers SSH log-in.
+        SshLogin = 19,
     }
     impl Kind {
         /// String value of the enum field names used in the ProtoBuf definition.
@@ -3529,6 +3659,10 @@ pub mod weakness {
                 Self::Recordings => "KIND_RECORDINGS",
                 Self::BelowTarget => "KIND_BELOW_TARGET",
                 Self::BelowTargetAtPeak => "KIND_BELOW_TARGET_AT_PEAK",
+                Self::Name => "KIND_NAME",
+                Self::File => "KIND_FILE",
+                Self::Setting => "KIND_SETTING",
+                Self::SshLogin => "KIND_SSH_LOGIN",
             }
         }
         /// Creates an enum from field names used in the ProtoBuf definition.
@@ -3550,6 +3684,10 @@ pub mod weakness {
                 "KIND_RECORDINGS" => Some(Self::Recordings),
                 "KIND_BELOW_TARGET" => Some(Self::BelowTarget),
                 "KIND_BELOW_TARGET_AT_PEAK" => Some(Self::BelowTargetAtPeak),
+                "KIND_NAME" => Some(Self::Name),
+                "KIND_FILE" => Some(Self::File),
+                "KIND_SETTING" => Some(Self::Setting),
+                "KIND_SSH_LOGIN" => Some(Self::SshLogin),
                 _ => None,
             }
         }
@@ -7069,6 +7207,12 @@ pub struct GatewayAddresses {
     /// The origin of the chat server, if the gateway announces one.
     #[prost(string, optional, tag = "3")]
     pub chat: ::core::option::Option<::prost::alloc::string::String>,
+    /// The web app's origin under the centre's name, if the gateway has a certificate for that name. Since feature level 7.
+    #[prost(string, optional, tag = "31")]
+    pub centre_web_app: ::core::option::Option<::prost::alloc::string::String>,
+    /// The chat server's origin under the centre's name, likewise.
+    #[prost(string, optional, tag = "32")]
+    pub centre_chat: ::core::option::Option<::prost::alloc::string::String>,
 }
 /// A request to delete a channel.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -10511,6 +10655,33 @@ pub struct ReportHttpsRequest {
     /// When it expires: ms since 1970. Absent: the gateway does not serve HTTPS.
     #[prost(uint64, optional, tag = "1")]
     pub expires_ms: ::core::option::Option<u64>,
+    /// The length of its validity period, in ms. Absent up to release 0.1.6.
+    #[prost(uint64, optional, tag = "2")]
+    pub lifetime_ms: ::core::option::Option<u64>,
+}
+/// The response to an HTTP-01 challenge (RFC 8555, section 8.3).
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct AcmeChallenge {
+    /// The name that the CA validates: 1-253 bytes.
+    #[prost(string, tag = "1")]
+    pub domain: ::prost::alloc::string::String,
+    /// `TOKEN.THUMBPRINT`: 1-512 bytes of base64url and dots.
+    #[prost(string, tag = "2")]
+    pub key_authorization: ::prost::alloc::string::String,
+}
+/// A request for the pending ACME challenges.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ExchangeChallengesRequest {
+    /// The caller's new challenge. Absent: the caller only reads.
+    #[prost(message, optional, tag = "1")]
+    pub challenge: ::core::option::Option<AcmeChallenge>,
+}
+/// The pending ACME challenges.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ExchangeChallengesResponse {
+    /// The latest 256, oldest first.
+    #[prost(message, repeated, tag = "1")]
+    pub challenges: ::prost::alloc::vec::Vec<AcmeChallenge>,
 }
 /// The report was recorded.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
@@ -10647,6 +10818,19 @@ pub mod gateway_certificates_client {
             let request = crate::rpc::encode_request(request.into_request());
             crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
+        /// Stores the caller's response to an ACME challenge, and returns those of all gateways, so that any gateway can answer the
+        /// CA. The node keeps responses in memory for five minutes, so a gateway calls every node. Needs no quorum.
+        pub async fn exchange_challenges(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ExchangeChallengesRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ExchangeChallengesResponse>,
+            tonic::Status,
+        > {
+            let path = "/quorumcall.api.v1.GatewayCertificates/ExchangeChallenges";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
+        }
     }
 }
 /// Generated server implementations.
@@ -10689,6 +10873,15 @@ pub mod gateway_certificates_server {
             request: tonic::Request<super::ReportHttpsRequest>,
         ) -> std::result::Result<
             tonic::Response<super::ReportHttpsResponse>,
+            tonic::Status,
+        >;
+        /// Stores the caller's response to an ACME challenge, and returns those of all gateways, so that any gateway can answer the
+        /// CA. The node keeps responses in memory for five minutes, so a gateway calls every node. Needs no quorum.
+        async fn exchange_challenges(
+            &self,
+            request: tonic::Request<super::ExchangeChallengesRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ExchangeChallengesResponse>,
             tonic::Status,
         >;
     }
@@ -10772,6 +10965,7 @@ pub mod gateway_certificates_server {
                 "/quorumcall.api.v1.GatewayCertificates/Enrol" => crate::rpc::dispatch!(self, <T as GatewayCertificates>::enrol, req),
                 "/quorumcall.api.v1.GatewayCertificates/Renew" => crate::rpc::dispatch!(self, <T as GatewayCertificates>::renew, req),
                 "/quorumcall.api.v1.GatewayCertificates/ReportHttps" => crate::rpc::dispatch!(self, <T as GatewayCertificates>::report_https, req),
+                "/quorumcall.api.v1.GatewayCertificates/ExchangeChallenges" => crate::rpc::dispatch!(self, <T as GatewayCertificates>::exchange_challenges, req),
                 _ => {
                     Box::pin(async move {
                         let mut response = http::Response::new(
@@ -13529,6 +13723,12 @@ pub struct JoinToken {
     /// The expiry, in ms since 1970 by the cluster's clock.
     #[prost(uint64, tag = "7")]
     pub expires_ms: u64,
+    /// The options that `quorumcall serve` inherits, from `AutomaticBackups.GetSiteOptions`. Empty if there are none.
+    #[prost(string, tag = "8")]
+    pub serve_toml: ::prost::alloc::string::String,
+    /// The member that the node replaces. `quorumcall serve` sets that member's data aside, if it has them.
+    #[prost(uint64, optional, tag = "9")]
+    pub replaces: ::core::option::Option<u64>,
 }
 /// Generated client implementations.
 pub mod joining_client {
@@ -18822,9 +19022,82 @@ pub struct ReportServicesRequest {
     /// The origin of the gateway's chat server, if it announces one.
     #[prost(string, optional, tag = "7")]
     pub chat: ::core::option::Option<::prost::alloc::string::String>,
+    /// The web app's origin under the centre's name, if the gateway has a certificate for that name.
+    #[prost(string, optional, tag = "31")]
+    pub centre_web_app: ::core::option::Option<::prost::alloc::string::String>,
+    /// The chat server's origin under the centre's name, likewise.
+    #[prost(string, optional, tag = "32")]
+    pub centre_chat: ::core::option::Option<::prost::alloc::string::String>,
     /// The highest feature level that the gateway supports. 0 up to release 0.1.6.
     #[prost(uint32, tag = "20")]
     pub feature_level: u32,
+    /// What the gateway has and the cluster lacks, at most 64. Nodes keep the list in memory, for the failure matrix.
+    #[prost(message, repeated, tag = "47")]
+    pub resources: ::prost::alloc::vec::Vec<GatewayResource>,
+}
+/// A name, file or setting that is unavailable once all gateways that have it are down.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct GatewayResource {
+    /// Required.
+    #[prost(enumeration = "gateway_resource::Kind", tag = "1")]
+    pub kind: i32,
+    /// At most 253 bytes of printable ASCII.
+    #[prost(string, tag = "2")]
+    pub name: ::prost::alloc::string::String,
+}
+/// Nested message and enum types in `GatewayResource`.
+pub mod gateway_resource {
+    /// The kind of resource.
+    #[derive(
+        Clone,
+        Copy,
+        Debug,
+        PartialEq,
+        Eq,
+        Hash,
+        PartialOrd,
+        Ord,
+        ::prost::Enumeration
+    )]
+    #[repr(i32)]
+    pub enum Kind {
+        /// Invalid.
+        Unspecified = 0,
+        /// The centre's DNS name, which leads to the gateway and which its certificate covers.
+        Name = 1,
+        /// A file, by the key of `gateway.toml` that names it.
+        File = 2,
+        /// A table or key of `gateway.toml`.
+        Setting = 3,
+        /// SSH log-in on the gateway's machine. The name is empty.
+        SshLogin = 4,
+    }
+    impl Kind {
+        /// String value of the enum field names used in the ProtoBuf definition.
+        ///
+        /// The values are not transformed in any way and thus are considered stable
+        /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+        pub fn as_str_name(&self) -> &'static str {
+            match self {
+                Self::Unspecified => "KIND_UNSPECIFIED",
+                Self::Name => "KIND_NAME",
+                Self::File => "KIND_FILE",
+                Self::Setting => "KIND_SETTING",
+                Self::SshLogin => "KIND_SSH_LOGIN",
+            }
+        }
+        /// Creates an enum from field names used in the ProtoBuf definition.
+        pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+            match value {
+                "KIND_UNSPECIFIED" => Some(Self::Unspecified),
+                "KIND_NAME" => Some(Self::Name),
+                "KIND_FILE" => Some(Self::File),
+                "KIND_SETTING" => Some(Self::Setting),
+                "KIND_SSH_LOGIN" => Some(Self::SshLogin),
+                _ => None,
+            }
+        }
+    }
 }
 /// A gateway process's observation of one service.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -18916,6 +19189,16 @@ pub struct SubmitServiceHealthRequest {
     /// Required.
     #[prost(message, optional, tag = "3")]
     pub command: ::core::option::Option<super::super::stored::v1::ServiceHealthCommand>,
+}
+/// A request for the key of browsers' tickets.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct GetTicketKeyRequest {}
+/// The key of browsers' tickets. It changes when the CA is replaced.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct TicketKey {
+    /// 32 bytes.
+    #[prost(bytes = "bytes", tag = "1")]
+    pub key: ::prost::bytes::Bytes,
 }
 /// A request for the secret that signs CRM lookups.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
@@ -19053,6 +19336,16 @@ pub mod services_client {
             let request = crate::rpc::encode_request(request.into_request());
             crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
+        /// Returns the key of the tickets with which a browser copies its cookies between gateways. Requires the gateway role, and does
+        /// not accept API keys. Fails with FAILED_PRECONDITION below feature level 7.
+        pub async fn get_ticket_key(
+            &mut self,
+            request: impl tonic::IntoRequest<super::GetTicketKeyRequest>,
+        ) -> std::result::Result<tonic::Response<super::TicketKey>, tonic::Status> {
+            let path = "/quorumcall.api.v1.Services/GetTicketKey";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
+        }
     }
 }
 /// Generated server implementations.
@@ -19097,6 +19390,12 @@ pub mod services_server {
             &self,
             request: tonic::Request<super::GetLookupSecretRequest>,
         ) -> std::result::Result<tonic::Response<super::LookupSecret>, tonic::Status>;
+        /// Returns the key of the tickets with which a browser copies its cookies between gateways. Requires the gateway role, and does
+        /// not accept API keys. Fails with FAILED_PRECONDITION below feature level 7.
+        async fn get_ticket_key(
+            &self,
+            request: tonic::Request<super::GetTicketKeyRequest>,
+        ) -> std::result::Result<tonic::Response<super::TicketKey>, tonic::Status>;
     }
     /// Monitors gateways, PBXs, trunks, inboxes, CRMs, webhook receivers and transcription services.
     #[derive(Debug)]
@@ -19179,6 +19478,7 @@ pub mod services_server {
                 "/quorumcall.api.v1.Services/List" => crate::rpc::dispatch!(self, <T as Services>::list, req),
                 "/quorumcall.api.v1.Services/Submit" => crate::rpc::dispatch!(self, <T as Services>::submit, req),
                 "/quorumcall.api.v1.Services/GetLookupSecret" => crate::rpc::dispatch!(self, <T as Services>::get_lookup_secret, req),
+                "/quorumcall.api.v1.Services/GetTicketKey" => crate::rpc::dispatch!(self, <T as Services>::get_ticket_key, req),
                 _ => {
                     Box::pin(async move {
                         let mut response = http::Response::new(
@@ -19895,6 +20195,382 @@ pub mod sign_in_server {
     /// Generated gRPC service name
     pub const SERVICE_NAME: &str = "quorumcall.api.v1.SignIn";
     impl<T> tonic::server::NamedService for SignInServer<T> {
+        const NAME: &'static str = SERVICE_NAME;
+    }
+}
+/// A connector's message on a relay stream.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct SiteTrunkRequest {
+    /// Required. The first message is `attach`, and all others are `send`.
+    #[prost(oneof = "site_trunk_request::Request", tags = "1, 2")]
+    pub request: ::core::option::Option<site_trunk_request::Request>,
+}
+/// Nested message and enum types in `SiteTrunkRequest`.
+pub mod site_trunk_request {
+    /// Required. The first message is `attach`, and all others are `send`.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Oneof)]
+    pub enum Request {
+        #[prost(message, tag = "1")]
+        Attach(super::SiteTrunkAttach),
+        #[prost(message, tag = "2")]
+        Send(super::SipDatagram),
+    }
+}
+/// The first message of a relay stream.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct SiteTrunkAttach {
+    /// The site of the connector's PBX.
+    #[prost(string, tag = "1")]
+    pub site: ::prost::alloc::string::String,
+    /// The IP address at which other sites reach the PBX's RTP ports. If absent, the source address of the stream.
+    #[prost(string, optional, tag = "2")]
+    pub media_address: ::core::option::Option<::prost::alloc::string::String>,
+}
+/// A SIP message. As with UDP, it is dropped if its receiver is not attached to this node or is too slow.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct SipDatagram {
+    /// In a request, the receiving site. In an event, the sending site, which the node has authenticated.
+    #[prost(string, tag = "1")]
+    pub site: ::prost::alloc::string::String,
+    /// At most 16 KiB.
+    #[prost(bytes = "bytes", tag = "2")]
+    pub message: ::prost::bytes::Bytes,
+}
+/// A node's message on a relay stream.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct SiteTrunkEvent {
+    /// Required.
+    #[prost(oneof = "site_trunk_event::Event", tags = "1, 2")]
+    pub event: ::core::option::Option<site_trunk_event::Event>,
+}
+/// Nested message and enum types in `SiteTrunkEvent`.
+pub mod site_trunk_event {
+    /// Required.
+    #[derive(Clone, PartialEq, ::prost::Oneof)]
+    pub enum Event {
+        /// Sent at once, and then every second.
+        #[prost(message, tag = "1")]
+        Peers(super::SiteTrunkPeers),
+        #[prost(message, tag = "2")]
+        Received(super::SipDatagram),
+    }
+}
+/// The other sites that have a PBX.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct SiteTrunkPeers {
+    /// By site.
+    #[prost(message, repeated, tag = "1")]
+    pub peers: ::prost::alloc::vec::Vec<SiteTrunkPeer>,
+}
+/// A site with a PBX.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct SiteTrunkPeer {
+    /// The site's id.
+    #[prost(string, tag = "1")]
+    pub site: ::prost::alloc::string::String,
+    /// The IP address of the PBX's RTP ports. Absent if the site's connector is not attached to this node.
+    #[prost(string, optional, tag = "2")]
+    pub media_address: ::core::option::Option<::prost::alloc::string::String>,
+}
+/// Generated client implementations.
+pub mod site_trunks_client {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+        clippy::double_must_use,
+    )]
+    use tonic::codegen::*;
+    use tonic::codegen::http::Uri;
+    /// Forwards SIP messages between connectors, so that PBXs need no addresses or credentials of each other.
+    #[derive(Debug, Clone)]
+    pub struct SiteTrunksClient<T> {
+        inner: tonic::client::Grpc<T>,
+    }
+    impl<T> SiteTrunksClient<T>
+    where
+        T: tonic::client::GrpcService<tonic::body::Body>,
+        T::Error: Into<StdError>,
+        T::ResponseBody: Body<Data = Bytes> + std::marker::Send + 'static,
+        <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
+    {
+        pub fn new(inner: T) -> Self {
+            let inner = tonic::client::Grpc::new(inner);
+            Self { inner }
+        }
+        pub fn with_origin(inner: T, origin: Uri) -> Self {
+            let inner = tonic::client::Grpc::with_origin(inner, origin);
+            Self { inner }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> SiteTrunksClient<InterceptedService<T, F>>
+        where
+            F: tonic::service::Interceptor,
+            T::ResponseBody: Default,
+            T: tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+                Response = http::Response<
+                    <T as tonic::client::GrpcService<tonic::body::Body>>::ResponseBody,
+                >,
+            >,
+            <T as tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+            >>::Error: Into<StdError> + std::marker::Send + std::marker::Sync,
+        {
+            SiteTrunksClient::new(InterceptedService::new(inner, interceptor))
+        }
+        /// Compress requests with the given encoding.
+        ///
+        /// This requires the server to support it otherwise it might respond with an
+        /// error.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.send_compressed(encoding);
+            self
+        }
+        /// Enable decompressing responses.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.accept_compressed(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_decoding_message_size(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_encoding_message_size(limit);
+            self
+        }
+        /// Attaches a connector to this node until the stream ends. Requires the ingress and gateway roles, and a principal that
+        /// belongs to the site. Needs no quorum. Fails with FAILED_PRECONDITION below feature level 7.
+        pub async fn relay(
+            &mut self,
+            request: impl tonic::IntoStreamingRequest<Message = super::SiteTrunkRequest>,
+        ) -> std::result::Result<
+            tonic::Response<tonic::codec::Streaming<super::SiteTrunkEvent>>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = crate::rpc::WireCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/quorumcall.api.v1.SiteTrunks/Relay",
+            );
+            let mut req = request.into_streaming_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("quorumcall.api.v1.SiteTrunks", "Relay"));
+            self.inner.streaming(req, path, codec).await
+        }
+    }
+}
+/// Generated server implementations.
+pub mod site_trunks_server {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+        clippy::double_must_use,
+    )]
+    use tonic::codegen::*;
+    /// Generated trait containing gRPC methods that should be implemented for use with SiteTrunksServer.
+    #[async_trait]
+    pub trait SiteTrunks: std::marker::Send + std::marker::Sync + 'static {
+        /// Server streaming response type for the Relay method.
+        type RelayStream: tonic::codegen::tokio_stream::Stream<
+                Item = std::result::Result<super::SiteTrunkEvent, tonic::Status>,
+            >
+            + std::marker::Send
+            + 'static;
+        /// Attaches a connector to this node until the stream ends. Requires the ingress and gateway roles, and a principal that
+        /// belongs to the site. Needs no quorum. Fails with FAILED_PRECONDITION below feature level 7.
+        async fn relay(
+            &self,
+            request: tonic::Request<tonic::Streaming<super::SiteTrunkRequest>>,
+        ) -> std::result::Result<tonic::Response<Self::RelayStream>, tonic::Status>;
+    }
+    /// Forwards SIP messages between connectors, so that PBXs need no addresses or credentials of each other.
+    #[derive(Debug)]
+    pub struct SiteTrunksServer<T> {
+        inner: Arc<T>,
+        accept_compression_encodings: EnabledCompressionEncodings,
+        send_compression_encodings: EnabledCompressionEncodings,
+        max_decoding_message_size: Option<usize>,
+        max_encoding_message_size: Option<usize>,
+    }
+    impl<T> SiteTrunksServer<T> {
+        pub fn new(inner: T) -> Self {
+            Self::from_arc(Arc::new(inner))
+        }
+        pub fn from_arc(inner: Arc<T>) -> Self {
+            Self {
+                inner,
+                accept_compression_encodings: Default::default(),
+                send_compression_encodings: Default::default(),
+                max_decoding_message_size: None,
+                max_encoding_message_size: None,
+            }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> InterceptedService<Self, F>
+        where
+            F: tonic::service::Interceptor,
+        {
+            InterceptedService::new(Self::new(inner), interceptor)
+        }
+        /// Enable decompressing requests with the given encoding.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.accept_compression_encodings.enable(encoding);
+            self
+        }
+        /// Compress responses with the given encoding, if the client supports it.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.send_compression_encodings.enable(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.max_decoding_message_size = Some(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.max_encoding_message_size = Some(limit);
+            self
+        }
+    }
+    impl<T, B> tonic::codegen::Service<http::Request<B>> for SiteTrunksServer<T>
+    where
+        T: SiteTrunks,
+        B: Body + std::marker::Send + 'static,
+        B::Error: Into<StdError> + std::marker::Send + 'static,
+    {
+        type Response = http::Response<tonic::body::Body>;
+        type Error = std::convert::Infallible;
+        type Future = BoxFuture<Self::Response, Self::Error>;
+        fn poll_ready(
+            &mut self,
+            _cx: &mut Context<'_>,
+        ) -> Poll<std::result::Result<(), Self::Error>> {
+            Poll::Ready(Ok(()))
+        }
+        fn call(&mut self, req: http::Request<B>) -> Self::Future {
+            match req.uri().path() {
+                "/quorumcall.api.v1.SiteTrunks/Relay" => {
+                    #[allow(non_camel_case_types)]
+                    struct RelaySvc<T: SiteTrunks>(pub Arc<T>);
+                    impl<
+                        T: SiteTrunks,
+                    > tonic::server::StreamingService<super::SiteTrunkRequest>
+                    for RelaySvc<T> {
+                        type Response = super::SiteTrunkEvent;
+                        type ResponseStream = T::RelayStream;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::ResponseStream>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<
+                                tonic::Streaming<super::SiteTrunkRequest>,
+                            >,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as SiteTrunks>::relay(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = RelaySvc(inner);
+                        let codec = crate::rpc::WireCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.streaming(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                _ => {
+                    Box::pin(async move {
+                        let mut response = http::Response::new(
+                            tonic::body::Body::default(),
+                        );
+                        let headers = response.headers_mut();
+                        headers
+                            .insert(
+                                tonic::Status::GRPC_STATUS,
+                                (tonic::Code::Unimplemented as i32).into(),
+                            );
+                        headers
+                            .insert(
+                                http::header::CONTENT_TYPE,
+                                tonic::metadata::GRPC_CONTENT_TYPE,
+                            );
+                        Ok(response)
+                    })
+                }
+            }
+        }
+    }
+    impl<T> Clone for SiteTrunksServer<T> {
+        fn clone(&self) -> Self {
+            let inner = self.inner.clone();
+            Self {
+                inner,
+                accept_compression_encodings: self.accept_compression_encodings,
+                send_compression_encodings: self.send_compression_encodings,
+                max_decoding_message_size: self.max_decoding_message_size,
+                max_encoding_message_size: self.max_encoding_message_size,
+            }
+        }
+    }
+    /// Generated gRPC service name
+    pub const SERVICE_NAME: &str = "quorumcall.api.v1.SiteTrunks";
+    impl<T> tonic::server::NamedService for SiteTrunksServer<T> {
         const NAME: &'static str = SERVICE_NAME;
     }
 }

@@ -639,6 +639,9 @@ pub struct ProbeResponse {
     /// Whether the node's records keep a contact's file that no node has.
     #[prost(bool, tag = "231")]
     pub has_lost_files: bool,
+    /// Whether the node cannot bind its socket for SSH log-ins.
+    #[prost(bool, tag = "340")]
+    pub has_failed_ssh_socket: bool,
     /// Whether the node detected a disk rollback at a start within the last few minutes.
     #[prost(bool, tag = "16")]
     pub went_back: bool,
@@ -729,6 +732,9 @@ pub struct FetchAuthorityResponse {
     /// The certificate and key in PEM. Empty if this node does not hold the key.
     #[prost(bytes = "bytes", tag = "1")]
     pub pem: ::prost::bytes::Bytes,
+    /// The recovery key, if it was generated and this node holds it. Since feature level 7.
+    #[prost(string, optional, tag = "117")]
+    pub recovery_key: ::core::option::Option<::prost::alloc::string::String>,
 }
 /// A member's request for a certificate for a new key.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]

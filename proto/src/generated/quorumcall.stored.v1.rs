@@ -2477,12 +2477,35 @@ pub struct CheckpointVote {
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct BackupCommand {
     /// Required.
-    #[prost(oneof = "backup_command::Command", tags = "1, 2, 3, 4, 5, 6, 7, 8, 9")]
+    #[prost(
+        oneof = "backup_command::Command",
+        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 20, 21, 22"
+    )]
     pub command: ::core::option::Option<backup_command::Command>,
 }
 /// Nested message and enum types in `BackupCommand`.
 pub mod backup_command {
-    /// Stops off-site backups, and deletes the secret. The destination keeps its backups.
+    /// Stops the upkeep of a former destination, and deletes its secret. Its backups stay.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct AbandonDestination {
+        /// Required. Only `destination` and `endpoint` are compared.
+        #[prost(message, optional, tag = "1")]
+        pub settings: ::core::option::Option<super::BackupSettings>,
+    }
+    /// Records a connection test in the audit log. Clients call `AutomaticBackups.TestDestination` instead.
+    #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct TestDestination {}
+    /// Makes a generated key the recovery key, unless a node has the current one. Sent by the node that generated it.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct AdoptKey {
+        /// The node.
+        #[prost(uint64, tag = "1")]
+        pub node: u64,
+        /// The key's fingerprint.
+        #[prost(string, tag = "2")]
+        pub fingerprint: ::prost::alloc::string::String,
+    }
+    /// Stops off-site backups. A destination that has been used becomes a former one.
     #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
     pub struct DeleteDestination {
         /// The expected revision. Absent to skip the check.
@@ -2522,17 +2545,17 @@ pub mod backup_command {
         /// The node.
         #[prost(uint64, tag = "1")]
         pub node: u64,
-        /// The fingerprint of the recovery key. Absent if the node lacks the CA key.
+        /// The fingerprint of the recovery key. Absent if the node lacks the key.
         #[prost(string, optional, tag = "2")]
         pub fingerprint: ::core::option::Option<::prost::alloc::string::String>,
         /// Required.
         #[prost(message, optional, tag = "3")]
         pub report: ::core::option::Option<super::BackupReport>,
     }
-    /// Replaces the report on the off-site backups. Sent by the uploader.
+    /// Replaces the report on the current or a former destination. Sent by the uploader.
     #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
     pub struct ReportOffSite {
-        /// The revision of the destination. A report on an earlier location is rejected.
+        /// The revision of that destination.
         #[prost(uint64, tag = "1")]
         pub revision: u64,
         /// Required.
@@ -2574,6 +2597,12 @@ pub mod backup_command {
         AssignUploader(AssignUploader),
         #[prost(message, tag = "9")]
         RecordSiteOptions(RecordSiteOptions),
+        #[prost(message, tag = "20")]
+        AbandonDestination(AbandonDestination),
+        #[prost(message, tag = "21")]
+        TestDestination(TestDestination),
+        #[prost(message, tag = "22")]
+        AdoptKey(AdoptKey),
     }
 }
 /// The off-site destination: the `\[backup\]` table of `centre.toml`.
@@ -2631,6 +2660,34 @@ pub struct BackupReport {
     /// Whether the off-site destination is a directory on a disk of the uploader's machine.
     #[prost(bool, tag = "10")]
     pub is_on_node_machine: bool,
+    /// Equal for the nodes of one machine. Absent if unknown, and for the off-site destination.
+    #[prost(fixed64, optional, tag = "11")]
+    pub machine: ::core::option::Option<u64>,
+    /// Whether the uploader has reached the off-site destination.
+    #[prost(bool, tag = "12")]
+    pub is_reached: bool,
+    /// Whether a former destination needs no more upkeep, which removes it from the state.
+    #[prost(bool, tag = "13")]
+    pub is_finished: bool,
+    /// Why the restore check that is due could not start.
+    #[prost(message, optional, tag = "14")]
+    pub check_skipped: ::core::option::Option<BackupFailure>,
+    /// Absent unless the off-site destination has or receives recordings.
+    #[prost(message, optional, tag = "15")]
+    pub recordings: ::core::option::Option<RecordingCopies>,
+}
+/// The recordings at the off-site destination.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct RecordingCopies {
+    /// When they were last compared with a holder. Absent before the first comparison.
+    #[prost(uint64, optional, tag = "1")]
+    pub compared_ms: ::core::option::Option<u64>,
+    /// The number of complete parts at that time, without expired and erased ones.
+    #[prost(uint64, tag = "2")]
+    pub parts: u64,
+    /// Why the latest comparison failed, at most 1,024 bytes. Absent after a success.
+    #[prost(string, optional, tag = "3")]
+    pub error: ::core::option::Option<::prost::alloc::string::String>,
 }
 /// A verified backup.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
@@ -2650,6 +2707,9 @@ pub struct SavedBackup {
     /// Whether it lacks records that no node had.
     #[prost(bool, tag = "5")]
     pub is_incomplete: bool,
+    /// Whether it lacks the CA key, which is kept offline.
+    #[prost(bool, tag = "6")]
+    pub lacks_ca_key: bool,
 }
 /// A failed attempt.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -2684,7 +2744,7 @@ pub mod backup_failure {
         Unspecified = 0,
         /// The backup was skipped, because the disk would have too little free space.
         NoSpace = 1,
-        /// No reachable node has the CA key, from which the recovery key is derived.
+        /// No reachable node has the recovery key.
         NoKey = 2,
         /// The secret access key is not set, or was encrypted under another CA.
         NoSecret = 3,
@@ -2764,6 +2824,9 @@ pub struct BackupState {
     /// Restore checks, oldest first; at most 64.
     #[prost(message, repeated, tag = "6")]
     pub checks: ::prost::alloc::vec::Vec<RestoreCheck>,
+    /// The former destinations whose backups have not expired, oldest first; at most 4.
+    #[prost(message, repeated, tag = "7")]
+    pub former: ::prost::alloc::vec::Vec<OffSiteBackups>,
 }
 /// The off-site destination and its backups.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -2780,12 +2843,15 @@ pub struct OffSiteBackups {
     /// The revision that set the current `destination` and `endpoint`.
     #[prost(uint64, tag = "4")]
     pub location_revision: u64,
-    /// When they were set.
+    /// When they were set or, for a former destination, replaced.
     #[prost(uint64, tag = "5")]
     pub since_ms: u64,
     /// Absent until the uploader has reported on this location.
     #[prost(message, optional, tag = "6")]
     pub report: ::core::option::Option<BackupReport>,
+    /// Whether an uploader has reached this location, which may therefore hold backups.
+    #[prost(bool, tag = "7")]
+    pub is_used: bool,
 }
 /// The recovery key's fingerprint and confirmation. The key itself is never replicated.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -2802,6 +2868,9 @@ pub struct RecoveryKeyState {
     /// When the copy was confirmed.
     #[prost(uint64, optional, tag = "4")]
     pub confirmed_ms: ::core::option::Option<u64>,
+    /// Whether a node generated the key, because no node had a CA key from which to derive it.
+    #[prost(bool, tag = "5")]
+    pub is_generated: bool,
 }
 /// A node's own backups.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -5763,7 +5832,7 @@ pub struct SiteCommand {
     /// Required.
     #[prost(
         oneof = "site_command::Command",
-        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20, 30, 31, 32, 33, 34"
+        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20, 30, 31, 32, 33, 34, 57"
     )]
     pub command: ::core::option::Option<site_command::Command>,
 }
@@ -6031,6 +6100,29 @@ pub mod site_command {
         #[prost(uint64, optional, tag = "6")]
         pub expected: ::core::option::Option<u64>,
     }
+    /// Drains a site like `Drain`, and also takes its agents off duty: they get no offers, wherever
+    /// their sessions are. From feature level 7.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct DrainOffDuty {
+        /// The site.
+        #[prost(string, tag = "1")]
+        pub site: ::prost::alloc::string::String,
+        /// The delay until the outstanding offers are withdrawn; at most 400 days.
+        #[prost(uint64, tag = "2")]
+        pub deadline_ms: u64,
+        /// The delay until the cordon is lifted automatically; at most 400 days.
+        #[prost(uint64, tag = "3")]
+        pub expiry_ms: u64,
+        /// Whether calls and chats waiting at this site become callbacks at the deadline.
+        #[prost(bool, tag = "4")]
+        pub callback: bool,
+        /// Whether conversations are forcibly ended at the deadline.
+        #[prost(bool, tag = "5")]
+        pub force: bool,
+        /// The expected revision. If absent, the revision is not checked.
+        #[prost(uint64, optional, tag = "6")]
+        pub expected: ::core::option::Option<u64>,
+    }
     /// Cancels a drain.
     #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
     pub struct CancelDrain {
@@ -6104,6 +6196,8 @@ pub mod site_command {
         RedeemSiteToken(RedeemSiteToken),
         #[prost(message, tag = "34")]
         AnnounceAddress(AnnounceAddress),
+        #[prost(message, tag = "57")]
+        DrainOffDuty(DrainOffDuty),
     }
 }
 /// A node's intended role.
@@ -6993,6 +7087,16 @@ pub struct Drain {
     /// Whether the drain expired while the site was unhealthy.
     #[prost(bool, tag = "6")]
     pub expired: bool,
+    /// Whether the site's agents are off duty. Otherwise, they work through other sites.
+    #[prost(bool, tag = "7")]
+    pub off_duty: bool,
+    /// Whether the work that the drain waited for has ended. Never set below feature level 7.
+    #[prost(bool, tag = "8")]
+    pub finished: bool,
+    /// Whether the site had a connector when the drain began, so that its agents without a configured
+    /// phone use its PBX. Never set below feature level 7.
+    #[prost(bool, tag = "9")]
+    pub has_pbx: bool,
 }
 /// A node.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -7484,9 +7588,13 @@ pub struct Session {
     /// The node.
     #[prost(uint64, tag = "2")]
     pub node: u64,
-    /// The node's site.
+    /// The site at which the agent works: the home site, or that of a desk phone selected for the
+    /// session. Below feature level 7, the node's site.
     #[prost(string, tag = "3")]
     pub site: ::prost::alloc::string::String,
+    /// The site whose servers carry the session. Absent if it is `site`.
+    #[prost(string, optional, tag = "4")]
+    pub host: ::core::option::Option<::prost::alloc::string::String>,
 }
 /// Whether an agent can be offered contacts.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -12638,6 +12746,12 @@ pub struct GatewayHealth {
     /// The origin of the gateway's chat server, if it announces one.
     #[prost(string, optional, tag = "7")]
     pub chat: ::core::option::Option<::prost::alloc::string::String>,
+    /// The web app's origin under the centre's name, if the gateway has a certificate for that name. Since feature level 7.
+    #[prost(string, optional, tag = "31")]
+    pub centre_web_app: ::core::option::Option<::prost::alloc::string::String>,
+    /// The chat server's origin under the centre's name, likewise.
+    #[prost(string, optional, tag = "32")]
+    pub centre_chat: ::core::option::Option<::prost::alloc::string::String>,
 }
 /// The state of one external service at one gateway.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -12683,6 +12797,10 @@ pub enum ServiceKind {
     PbxFeature = 10,
     /// A queue or skill of a mailbox's rule, named `INBOX:queue:ID` or `INBOX:skill:ID`. Since feature level 7.
     InboxRouting = 11,
+    /// The automatic trunk to another site's PBX, named after that site. Since feature level 7.
+    SiteTrunk = 16,
+    /// A host name for which the gateway obtains its certificate through ACME. Since feature level 7.
+    HttpsName = 31,
 }
 impl ServiceKind {
     /// String value of the enum field names used in the ProtoBuf definition.
@@ -12703,6 +12821,8 @@ impl ServiceKind {
             Self::SentFolder => "SERVICE_KIND_SENT_FOLDER",
             Self::PbxFeature => "SERVICE_KIND_PBX_FEATURE",
             Self::InboxRouting => "SERVICE_KIND_INBOX_ROUTING",
+            Self::SiteTrunk => "SERVICE_KIND_SITE_TRUNK",
+            Self::HttpsName => "SERVICE_KIND_HTTPS_NAME",
         }
     }
     /// Creates an enum from field names used in the ProtoBuf definition.
@@ -12720,6 +12840,8 @@ impl ServiceKind {
             "SERVICE_KIND_SENT_FOLDER" => Some(Self::SentFolder),
             "SERVICE_KIND_PBX_FEATURE" => Some(Self::PbxFeature),
             "SERVICE_KIND_INBOX_ROUTING" => Some(Self::InboxRouting),
+            "SERVICE_KIND_SITE_TRUNK" => Some(Self::SiteTrunk),
+            "SERVICE_KIND_HTTPS_NAME" => Some(Self::HttpsName),
             _ => None,
         }
     }
@@ -14762,12 +14884,15 @@ pub mod agent_event {
         /// The node.
         #[prost(uint64, tag = "2")]
         pub node: u64,
-        /// Its site.
+        /// The site at which the agent works.
         #[prost(string, tag = "3")]
         pub site: ::prost::alloc::string::String,
         /// The session that was taken over.
         #[prost(uint64, optional, tag = "4")]
         pub instead_of: ::core::option::Option<u64>,
+        /// The site whose servers carry the session. Absent if it is `site`.
+        #[prost(string, optional, tag = "5")]
+        pub host: ::core::option::Option<::prost::alloc::string::String>,
     }
     /// The agent was moved to other queues.
     #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]

@@ -30,4 +30,4 @@ upgrade-change-work-sites = Agents work at their home site, or at the site of a 
 upgrade-change-drains = A drain or planned failover, even one in progress, moves sessions to other sites and keeps the site's agents working. Add --off-duty to stop them.
 upgrade-change-voice-only = From their next login, agents who log in by phone are offered only calls.
 upgrade-change-site-trunks = PBXs on which `gateway setup` has run again call each other through automatic trunks, unless they have hand-written ones. Open the RTP ports between their sites.
-upgrade-change-local-access = The owner of a voter's directory can run commands there as an administrator, and the role operator can move agents.
+upgrade-change-local-access = The owner of a voter's directory can run commands there as an administrator, and the role operator can move agents. The second of two sites receives the CA key.

@@ -55,9 +55,9 @@ macro_rules! features {
         /// The access table of each feature.
         pub(super) const METHODS: &[&[Method]] = &[$($feature::METHODS),+];
 
-        /// Returns the session sections of all features.
+        /// Returns the session sections of routing and of all features.
         pub(crate) fn session_sections() -> Vec<SessionSection> {
-            [$($feature::SECTIONS),+].concat()
+            [&[crate::streams::AVAILABILITY][..], $($feature::SECTIONS),+].concat()
         }
 
         /// Returns the gauges of all features.
