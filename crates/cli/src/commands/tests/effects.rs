@@ -200,9 +200,10 @@ const LINES: &[(&str, Effect)] = &[
 
 /// Mutating commands without `--dry-run`. Monitoring, backups and test events change only the
 /// audit log, and `snapshot inspect` previews a backup.
-const WITHOUT_PLAN: [&str; 10] = [
+const WITHOUT_PLAN: [&str; 11] = [
     "snapshot key",
     "snapshot now",
+    "snapshot test",
     "agent listen",
     "recording play",
     "snapshot save",
