@@ -210,8 +210,8 @@ async fn agents_are_paged_filtered_and_sorted() {
         ),
         // Cyrillic names sort before Latin ones.
         (by(Name), vec!["anna", "zoya", "vira", "bohdan", "iryna"]),
-        // By current site: bohdan is in kyiv today, and anna in lviv.
-        (by(Site), vec!["iryna", "bohdan", "anna", "vira", "zoya"]),
+        // By work site, although bohdan's session is in kyiv, and anna's in lviv.
+        (by(Site), vec!["iryna", "anna", "bohdan", "vira", "zoya"]),
         // Agents in conversation sort before available ones.
         (by(Presence), vec!["bohdan", "anna", "iryna", "vira", "zoya"]),
         (
@@ -220,14 +220,14 @@ async fn agents_are_paged_filtered_and_sorted() {
         ),
         (by(Contacts), vec!["bohdan", "anna", "iryna", "vira", "zoya"]),
         (AgentWindow { queue: Some("loans".into()), ..all() }, vec!["iryna", "vira", "zoya"]),
-        (AgentWindow { site: Some("lviv".into()), ..all() }, vec!["anna", "vira", "zoya"]),
+        (AgentWindow { site: Some("lviv".into()), ..all() }, vec!["bohdan", "vira", "zoya"]),
         (AgentWindow { presence: Some("ready".into()), ..all() }, vec!["anna", "bohdan"]),
         (AgentWindow { doing: Some("ready".into()), ..all() }, vec!["anna"]),
         (AgentWindow { doing: Some("talking".into()), ..all() }, vec!["bohdan"]),
         (AgentWindow { text: "ЗО".into(), ..all() }, vec!["zoya"]),
         // Search by displayed text: a site, a queue, a transliterated name, or a state in another
         // language.
-        (with("lviv", &[]), vec!["anna", "vira", "zoya"]),
+        (with("lviv", &[]), vec!["bohdan", "vira", "zoya"]),
         (with("loan", &[]), vec!["iryna", "vira", "zoya"]),
         (with("алла", &[]), vec!["vira"]),
         (with("розмовляє", &["talking"]), vec!["bohdan"]),

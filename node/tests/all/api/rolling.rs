@@ -87,19 +87,19 @@ async fn service_level_and_alarm_outlast_quarter_hour_and_leader_change() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn sites_report_where_their_agents_and_contacts_are() {
     let centre = TestCentre::open("").await;
-    // Anna's home is Kyiv, where the call arrives. Node 2 is in Lviv.
-    centre.log_in(2, "anna").await;
+    // The call arrives in Kyiv. Bohdan works in Lviv, and node 3 in Dnipro carries his session.
+    centre.log_in(3, "bohdan").await;
     centre.enqueue("call", "billing").await;
-    centre.accept_and_connect("anna", "call").await;
+    centre.accept_and_connect("bohdan", "call").await;
     let request = api::GetClusterRequest { linearizable: true };
     let response = with_retry(async || centre.reads(3, "vera").get_cluster(request).await).await;
     let sites = response.cluster.unwrap().sites;
     let site = |id| sites.iter().find(|site| site.id == id).unwrap();
     let (kyiv, lviv) = (site("kyiv"), site("lviv"));
 
-    let agents = api::AgentsAtSite { site: "lviv".into(), connected: 1, unreachable: 0 };
-    assert_eq!(kyiv.agents_at, [agents]);
-    assert_eq!(lviv.agents_at, []);
+    let agents = api::AgentsAtSite { site: "dnipro".into(), connected: 1, unreachable: 0 };
+    assert_eq!(lviv.agents_at, [agents]);
+    assert_eq!(kyiv.agents_at, []);
     let carrier = api::Carrier { site: "lviv".into(), contacts: 1 };
     assert_eq!(kyiv.handled_at.as_ref().unwrap().sites, [carrier]);
     assert_eq!(lviv.rolling.as_ref().unwrap().counters.as_ref().unwrap().answered, 1);

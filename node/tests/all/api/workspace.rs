@@ -111,7 +111,7 @@ async fn workspace_shows_customer_day_colleagues_and_only_own_contacts() {
     let queues = queues.map(|queue| (&*queue.id, queue.open, queue.longest_wait_ms.is_some()));
     assert_eq!(queues.collect::<Vec<_>>(), [("billing", true, false), ("loans", true, true)]);
     let colleagues = targets.colleagues.iter().map(|one| (&*one.name, one.ready, &*one.site));
-    assert_eq!(colleagues.collect::<Vec<_>>(), [("Bohdan", true, "kyiv")]);
+    assert_eq!(colleagues.collect::<Vec<_>>(), [("Bohdan", true, "lviv")]);
     let loans = api::ListTargetsRequest { filter: "LOAN".to_owned() };
     let targets = with_retry(async || anna.clone().list_targets(loans.clone()).await).await;
     assert_eq!((targets.queues.len(), targets.colleagues.len()), (1, 0));
