@@ -189,7 +189,6 @@ const SECTIONS: &[Section] = &[
             "E-METRICS-LISTEN";
             "E-NO-MEMBERS";
             "E-RAFT-START";
-            "E-NODE-ENDED";
             "E-FAULT";
             "E-LOG-FILTER";
         },

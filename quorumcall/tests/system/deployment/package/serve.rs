@@ -26,6 +26,11 @@ fn unit_serves_a_site_and_restarts_it() {
     wait_for_start(1);
     machine.run("systemctl kill --kill-whom=main --signal=KILL quorumcall-serve");
     wait_for_start(2);
+    machine.run("systemctl reload quorumcall-serve");
+    wait_for("reloads of the node and the gateway", || {
+        let log = machine.run("journalctl -u quorumcall-serve");
+        (log.matches("certificates reloaded").count() == 2).then_some(())
+    });
     let identity = "/var/lib/quorumcall-site/node/operator.identity";
     assert!(
         machine.run(&format!("quorumcall queue list --identity {identity}")).contains("support")
