@@ -172,9 +172,9 @@ const REACHABLE: &[(&str, &str)] = &[
 /// Seeds of random command sequences that together exercise all reachable commands, events,
 /// outcomes and rejections. If a code change leaves gaps in that coverage, the test tries further
 /// seeds and prints those that fill them.
-const COVERAGE_SEEDS: [u64; 27] = [
+const COVERAGE_SEEDS: [u64; 29] = [
     176, 115, 152, 177, 209, 43, 139, 52, 154, 137, 200, 94, 57, 64, 3, 5, 17, 48, 143, 79, 142,
-    153, 0, 13, 54, 218, 220,
+    54, 218, 220, 1, 22, 37, 149, 196,
 ];
 
 #[test]
