@@ -189,6 +189,7 @@ const SECTIONS: &[Section] = &[
             "E-METRICS-LISTEN";
             "E-NO-MEMBERS";
             "E-RAFT-START";
+            "E-NODE-ENDED";
             "E-FAULT";
             "E-LOG-FILTER";
         },

@@ -7,8 +7,8 @@ use std::path::Path;
 use std::process::{Child, ExitStatus, Stdio};
 use std::time::Duration;
 
+use cli::Failure;
 use cli::process::Daemon;
-use cli::{ErrorCode, Failure};
 use i18n::{Language, localise_received, tr};
 use jiff::Timestamp;
 use node::program::{LogFormat, RunOptions};
@@ -88,21 +88,9 @@ impl NodeProcess {
             status => {
                 let rejoin = tr!("serve-node-rejoin-remedy", site = self.site);
                 let remedy = format!("{}. {rejoin}", restart_remedy());
-                let exited = failure(tr!("serve-node-exited", status), remedy);
-                Err(Failure { code: error_code(status), ..exited })
+                Err(failure(tr!("serve-node-exited", status), remedy))
             }
         }
-    }
-}
-
-/// Returns the error code for the node's exit.
-///
-/// A node that exits with 1 (rejected files, damage, removal) or 2 (invalid configuration) needs an
-/// operator, so the code's exit code must keep the service down.
-fn error_code(status: ExitStatus) -> ErrorCode {
-    match status.code() {
-        Some(1 | 2) => ErrorCode::NodeEnded,
-        _ => ErrorCode::Serve,
     }
 }
 
@@ -139,31 +127,4 @@ pub async fn wait_for_exit(mut child: Child) -> Result<ExitStatus, Failure> {
 
 pub fn system_failure(error: io::Error) -> Failure {
     failure(localise_received(&error.to_string()), tr!("gateway-system-error-remedy"))
-}
-
-#[cfg(test)]
-mod tests {
-    use std::os::unix::process::ExitStatusExt;
-
-    use super::*;
-
-    /// Returns whether `unit` stays down after `exit_code`.
-    fn stays_down(unit: &str, exit_code: u8) -> bool {
-        let codes = unit.lines().find_map(|line| line.strip_prefix("RestartPreventExitStatus="));
-        codes.unwrap().split(' ').any(|code| code == exit_code.to_string())
-    }
-
-    #[test]
-    fn service_stays_down_after_the_same_exits_as_a_separate_node() {
-        let node_unit = include_str!("../../../deploy/systemd/quorumcall-node.service");
-        let serve_unit = include_str!("../../../deploy/systemd/quorumcall-serve.service");
-        let is_site_down = |wait_status: i32| {
-            stays_down(serve_unit, error_code(ExitStatus::from_raw(wait_status)).exit_code())
-        };
-        for exit_code in 0..=4_u8 {
-            let expected = stays_down(node_unit, exit_code);
-            assert_eq!(is_site_down(i32::from(exit_code) << 8), expected, "{exit_code}");
-        }
-        assert!(!is_site_down(process::Signal::KILL.as_raw()));
-    }
 }

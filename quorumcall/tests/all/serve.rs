@@ -8,7 +8,6 @@ use std::time::{Duration, Instant};
 
 use portable_pty::{CommandBuilder, PtyPair, PtySize, native_pty_system};
 use proto::files::Output;
-use rustix::process::Signal;
 use serde_json::json;
 use test_support::{ClusterPermit, quorumcall_binary};
 
@@ -86,9 +85,6 @@ fn restart_adopts_new_addresses_and_keeps_edits() {
     let process = site.start(&site.ports());
     assert!(is_link_accepted(&site, &printed_link(&process).unwrap()));
     assert!(site.run("config export").contains("Asia/Tokyo"));
-    // `systemctl reload` signals only the main process.
-    process.signal(Signal::HUP);
-    wait_until("both reloads", || process.log().matches("certificates reloaded").count() == 2);
     process.stop();
 
     let edited = fs::read_to_string(site.path("gateway.toml"))
@@ -101,9 +97,7 @@ fn restart_adopts_new_addresses_and_keeps_edits() {
     assert_eq!(fs::read_to_string(site.path("gateway.toml")).unwrap(), edited);
 
     fs::write(site.path("node/node.toml"), "damaged").unwrap();
-    let process = site.spawn(&[]);
-    process.wait_for_log("the node has exited");
-    process.expect_exit(1);
+    assert_fails(&site, &[], "the node has exited");
     fs::remove_dir_all(site.path("node")).unwrap();
     assert_fails(&site, &[], "holds no node");
     assert!(!site.path("node").exists());

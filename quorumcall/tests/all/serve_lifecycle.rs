@@ -60,7 +60,7 @@ fn rejoin_after_damage(main: &ServedSite, odesa: &ServedSite) -> Process {
     fs::write(odesa.path("node/marker"), "damaged").unwrap();
     fs::create_dir_all(odesa.path("node/backups")).unwrap();
     fs::write(odesa.path("node/backups/own"), "").unwrap();
-    failed_start(odesa, &[], "quorumcall site replace odesa", 1);
+    failed_start(odesa, &[], "quorumcall site replace odesa", 3);
     let token = token_of(&main.run("site replace odesa"));
     odesa.start(&["--join", &token]).stop();
     // The option stays in a service's configuration.
@@ -142,7 +142,7 @@ fn sites_are_replaced_recovered_and_removed() {
     let removal = admin.post("/v1/admin/sites/odesa/removal", json!({ "reason": "Closed" }));
     assert_eq!(removal["state"], "removed");
     lviv.run("site remove main --reason closed --yes");
-    at_main.expect_exit(1);
+    at_main.expect_exit(3);
     let export = lviv.run("config export");
     assert!(export.contains("home_site = \"lviv\"") && !export.contains("main\""), "{export}");
 }

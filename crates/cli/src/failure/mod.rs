@@ -118,7 +118,6 @@ error_codes! {
     GatewayHttp = "E-GATEWAY-HTTP", 3;
     GatewayReplaced = "E-GATEWAY-REPLACED", 1;
     Serve = "E-SERVE", 3;
-    NodeEnded = "E-NODE-ENDED", 1;
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
