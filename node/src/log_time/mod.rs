@@ -59,7 +59,7 @@ struct ClockState<I> {
     attended_at: Option<I>,
     /// When the leader was last known to have a quorum.
     confirmed_at: Option<I>,
-    /// The cached last argument and result of [`LogClock::time_at`].
+    /// The latest argument of [`LogClock::time_at`], and its result.
     last_conversion: Option<(I, LogTime)>,
     /// Time without a quorum that this leader has not yet recorded in the log.
     gap: Duration,
@@ -206,11 +206,13 @@ impl<RT: AsyncRuntime> LogClock<RT> {
         base.attended_at.min(base.confirmed_at)
     }
 
-    /// Converts a past instant to log time. Repeated calls with one instant return exactly the same
-    /// value, because clients take any advance of it as a sign of progress.
+    /// Converts the instant of a quorum confirmation to log time.
+    ///
+    /// The result changes only for a later instant than all previous ones, because clients take any
+    /// advance of it as a sign of progress.
     pub fn time_at(&self, instant: RT::Instant) -> LogTime {
         let mut base = self.lock_state();
-        if let Some((_, time)) = base.last_conversion.filter(|(at, _)| *at == instant) {
+        if let Some((_, time)) = base.last_conversion.filter(|(at, _)| instant <= *at) {
             return time;
         }
         let offset = base.stamped_at.map_or(0, |at| {

@@ -187,3 +187,17 @@ async fn only_large_forward_offsets_are_corrected() {
         assert_eq!(clock.correction(wall_ms), correction);
     }
 }
+
+#[tokio::test(start_paused = true)]
+async fn confirmed_time_changes_only_with_a_later_confirmation() {
+    let (_, clock) = clock(0, 0);
+    let earlier = now();
+    clock.observe(LogTime(50_000), earlier);
+    advance_time(10).await;
+    let latest = now();
+    assert_eq!(clock.time_at(latest), LogTime(50_010));
+    clock.observe(LogTime(50_015), latest);
+    assert_eq!([earlier, latest].map(|at| clock.time_at(at)), [LogTime(50_010); 2]);
+    advance_time(10).await;
+    assert_eq!(clock.time_at(now()), LogTime(50_025));
+}
