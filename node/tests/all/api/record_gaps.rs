@@ -90,6 +90,14 @@ impl HistoryResponses {
             audit: audit.entries.into_iter().filter(is_done).collect(),
         }
     }
+
+    /// Waits for complete responses. They are also incomplete while a peer is slow to respond.
+    async fn complete(reads: &ReadsClient<TestChannel>, from_ms: u64) -> Self {
+        wait_for("the responses are complete", async || {
+            Some(Self::by(reads, from_ms).await).filter(|it| it.incomplete == [false; 3])
+        })
+        .await
+    }
 }
 
 /// Connects to a joined node as the administrator.
@@ -177,10 +185,10 @@ async fn new_and_lagging_nodes_report_gaps_until_backfilled() {
     let has_all = |daemon: &Daemon| daemon.node().records().missing().is_empty();
     let back = cluster.running[away as usize - 1].as_ref().unwrap();
     wait_until("all records have come", || has_all(back) && has_all(&late.daemon)).await;
-    let response = HistoryResponses::by(&first, from_ms).await;
-    assert_eq!((response.incomplete, response.contacts.len()), ([false; 3], calls));
+    let response = HistoryResponses::complete(&first, from_ms).await;
+    assert_eq!(response.contacts.len(), calls);
     for other in &others {
-        assert_eq!(HistoryResponses::by(other, from_ms).await, response);
+        assert_eq!(HistoryResponses::complete(other, from_ms).await, response);
     }
     wait_for("it is known", async || lack().await.is_empty().then_some(())).await;
     late.daemon.stop().await;

@@ -143,9 +143,14 @@ async fn operator_transfers_leadership() {
     let request = transfer_request(Choice::Node(second));
     assert_eq!(cluster.transfer_leader(third, request.clone()).await, second);
     assert_eq!(cluster.node(third).freshness().leader, Some(second));
-    let records = collect_audit_entries(&mut watch, is_leader_transfer).await;
-    let record = records.last().unwrap();
-    assert_eq!((record.principal.as_str(), &record.refused), (ADMIN, &None));
+    // Attempts before the clocks have been compared are rejected, and audited too.
+    let record = loop {
+        let record = collect_audit_entries(&mut watch, is_leader_transfer).await.pop().unwrap();
+        if record.refused.is_none() {
+            break record;
+        }
+    };
+    assert_eq!(record.principal.as_str(), ADMIN);
     assert_eq!(record.reason.as_ref().unwrap().as_str(), REASON);
     assert!(record.request.is_some());
 

@@ -13,6 +13,8 @@ use acd::ids::{AgentId, ContactId, QueueId};
 use acd::roles::Role;
 use node::environment::{SystemClock, WallClock};
 use node::submit::Answer;
+use proto::api::v1::ReportHttpsRequest;
+use proto::api::v1::gateway_certificates_client::GatewayCertificatesClient;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
 
@@ -228,6 +230,19 @@ fn render_table(scrape: &Scrape) -> String {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn documented_table_matches_scrape() {
     let cluster = bootstrap_centre().await;
+    // Only HTTPS certificates have a lifetime metric.
+    cluster.grant("web", &[Role::Viewer], None).await;
+    let lifetime_ms = 90 * 86_400_000;
+    let expires_ms = Some(SystemClock.now_ms() + lifetime_ms);
+    for node in 1..=3 {
+        let channel = cluster.channel(node, &cluster.identity("web"));
+        let client = GatewayCertificatesClient::with_origin(channel, origin());
+        wait_for("the certificate is reported", async || {
+            let report = ReportHttpsRequest { expires_ms, lifetime_ms: Some(lifetime_ms) };
+            client.clone().report_https(report).await.ok()
+        })
+        .await;
+    }
     // Wait until every family has samples, except the Linux-only ones.
     let scrapes = cluster
         .scrape_until("all is known", |scrapes| {
