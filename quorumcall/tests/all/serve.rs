@@ -8,6 +8,7 @@ use std::time::{Duration, Instant};
 
 use portable_pty::{CommandBuilder, PtyPair, PtySize, native_pty_system};
 use proto::files::Output;
+use rustix::process::Signal;
 use serde_json::json;
 use test_support::{ClusterPermit, quorumcall_binary};
 
@@ -85,6 +86,9 @@ fn restart_adopts_new_addresses_and_keeps_edits() {
     let process = site.start(&site.ports());
     assert!(is_link_accepted(&site, &printed_link(&process).unwrap()));
     assert!(site.run("config export").contains("Asia/Tokyo"));
+    // `systemctl reload` signals only the main process.
+    process.signal(Signal::HUP);
+    wait_until("both reloads", || process.log().matches("certificates reloaded").count() == 2);
     process.stop();
 
     let edited = fs::read_to_string(site.path("gateway.toml"))
