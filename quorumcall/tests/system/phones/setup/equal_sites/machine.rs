@@ -8,7 +8,7 @@ use phone_lab::{Asterisk, Config, Host, Phone};
 use test_support::quorumcall_binary;
 
 use crate::common::served_site::ServedSite;
-use crate::mail::internet::Internet;
+use crate::mail::internet::{Internet, SERVICES};
 use crate::orchestrated::Process;
 use crate::phones::setup::serve::install_console;
 use crate::world::expect_success;
@@ -49,6 +49,11 @@ fn plain_asterisk(site: &str, host: &Host) -> Config {
 impl Machine {
     pub fn boot(site: &'static str, internet: &Internet) -> Self {
         let (host, mut quorumcall) = (Host::start(), ServedSite::new());
+        // Asterisk's chroot names an unreachable resolver. A dropped query fails immediately.
+        host.run_script(&format!(
+            "nft 'add table ip dns; add chain ip dns out {{ type filter hook output priority 0; \
+             ip daddr != {SERVICES} udp dport 53 drop; }}'"
+        ));
         let (asterisk, home) =
             (Asterisk::start(plain_asterisk(site, &host)), quorumcall.home.path());
         let mut boot = host.command("unshare");
