@@ -182,6 +182,7 @@ async fn serve_customers(internet: &Internet, entry: &Machine, desk: &Machine) {
     agent.click("button", "Complete");
 
     let call = entry.caller.call("600");
+    answer(&agent);
     let leg = desk.phone.next_incoming_call().await;
     leg.answer();
     call.until_hears(desk.site).await;
