@@ -230,7 +230,8 @@ impl Centre {
     /// Starts `quorumcall serve` with `options`, without waiting.
     pub fn start_site(&self, site: Site, options: &str) {
         let log = self.open_log(&format!("serve-{site}"));
-        let mut command = self.command(site, &format!("serve --data {site}/data {options}"));
+        let serve = format!("serve --data {site}/data --log info,openraft=warn {options}");
+        let mut command = self.command(site, &serve);
         self[site].serve.start(command.stdout(log.try_clone().unwrap()).stderr(log));
     }
 
