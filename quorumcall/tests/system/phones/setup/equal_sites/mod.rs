@@ -226,7 +226,7 @@ fn every_machine_is_lost_and_replaced_in_turn() {
                 json(&quorumcall.run("report contacts --from 1h --counted-as answered -o json"));
             assert_eq!(contacts["contacts"].as_array().map(Vec::len), Some(6), "{contacts}");
             let audit = ssh(&internet, site, "audit list");
-            assert_eq!(audit.matches("agent move").count(), 3, "{audit}");
+            assert_eq!(audit.matches(" to support").count(), 3, "{audit}");
         }
     });
 }
