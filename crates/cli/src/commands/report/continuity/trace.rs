@@ -181,6 +181,19 @@ impl ContactTrace {
         })
     }
 
+    /// Returns when an outbound call that closed without a result entered its connector's service
+    /// gap. The history of such a call shows no interruption: the call stays with its agent until
+    /// the connector returns without it, although the customer may have answered.
+    fn lost_dial_ms(&self, failures: &[OutageFailure]) -> Option<u64> {
+        if self.channel != Channel::Outgoing || self.ending() != Some(Outcome::Unreached) {
+            return None;
+        }
+        failures.iter().filter(|it| it.affects(&self.site, Channel::Voice)).find_map(|failure| {
+            let entry_ms = failure.service_gap.start.max(self.arrived_ms);
+            (entry_ms < failure.service_gap.end && entry_ms <= self.closed_ms()).then_some(entry_ms)
+        })
+    }
+
     /// Returns the time of the restored state, if the contact was live in it.
     fn restored_ms(&self, failures: &[OutageFailure]) -> Option<u64> {
         let mut states = failures.iter().filter(|it| it.is_restore()).map(|it| it.started_ms);
@@ -238,7 +251,9 @@ impl ContactTrace {
         let since = &self.events[first.unwrap_or(self.events.len())..];
         let island_ms = self.island_entry_ms(islands);
         let (gaps, restored_ms) = (self.service_gaps(failures), self.restored_ms(failures));
-        let interrupted_ms = since.first().map(|(at_ms, _)| *at_ms).or(island_ms);
+        // An island knows the results of its calls.
+        let lost_dial_ms = self.lost_dial_ms(failures).filter(|_| island_ms.is_none());
+        let interrupted_ms = since.first().map(|(at_ms, _)| *at_ms).or(island_ms).or(lost_dial_ms);
         // The cluster notices the interruption of a conversation only after the fault.
         let gap = since.first().and_then(|(at_ms, _)| gaps.iter().find(|gap| gap.contains(at_ms)));
         let fault_ms =
@@ -297,6 +312,7 @@ impl ContactTrace {
             {
                 lost
             }
+            _ if lost_dial_ms.is_some() => lost,
             _ if island_ms.is_some() => ContinuityOutcome::Island,
             _ if has_resumed || since.is_empty() => ContinuityOutcome::KeptPlace,
             // The ingress returned without the call, and reported a hang-up.

@@ -223,3 +223,20 @@ fn withdrawn_callback_is_not_lost() {
     callback.set_channel(stored::Channel::Callback);
     assert!(ContactTrace::from(callback).assess(&(0..=NOW), &[], &[]).is_none());
 }
+
+#[test]
+fn outbound_call_without_a_result_is_lost_with_its_connector() {
+    let site = connector_loss(Some(12), Some(11));
+    let pbx_only = stored::Incident { timeline: Vec::new(), ..site.clone() };
+    for incident in [site, pbx_only] {
+        let outcomes = |dialled, closed, ending| {
+            let mut call = caller(dialled, &[], closed, ending);
+            call.set_channel(stored::Channel::Outgoing);
+            assess(&incident, &evidence(), vec![call]).1
+        };
+        assert_eq!(outcomes(-1, 13, Outcome::Unreached), [ContinuityOutcome::LostWithoutNumber]);
+        assert!(outcomes(-1, 13, Outcome::Busy).is_empty(), "the result was reported");
+        assert!(outcomes(-9, -5, Outcome::Unreached).is_empty(), "before the gap");
+        assert!(outcomes(12, 15, Outcome::Unreached).is_empty(), "after the gap");
+    }
+}
