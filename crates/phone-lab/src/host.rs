@@ -85,6 +85,17 @@ impl Host {
         }
     }
 
+    /// Destroys the TCP sockets of exited processes, as a power cut does. The kernel would otherwise
+    /// retransmit their unacknowledged data after [`Self::unblock`].
+    ///
+    /// # Panics
+    ///
+    /// Panics if a socket remains, as on a kernel without `CONFIG_INET_DIAG_DESTROY`.
+    pub fn destroy_orphaned_sockets(&self) {
+        let orphans = "--no-header --numeric --tcp state fin-wait-1 state closing state last-ack";
+        self.run_script(&format!("ss --kill {orphans}; ! ss {orphans} | grep . >&2"));
+    }
+
     /// Runs a shell script on this host, and panics if it fails.
     pub fn run_script(&self, script: &str) {
         run(self.command("sh").args(["-ec", script]));

@@ -177,6 +177,7 @@ impl Workload<'_, '_> {
         let (centre, lab) = (self.centre, &self.centre[site]);
         match kind {
             FaultKind::PowerCut => {
+                lab.host.destroy_orphaned_sockets();
                 lab.host.unblock();
                 network::heal();
                 centre.start_site(site, "");
