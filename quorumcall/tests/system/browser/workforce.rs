@@ -58,7 +58,11 @@ fn supervisor_applies_recommendation_while_a_site_is_killed() {
     let (kyiv_address, lviv_address) = (reserve_address(), reserve_address());
     let kyiv = start_gateway(&centre.world, "kyiv", &kyiv_address, &lviv_address);
     let lviv = start_gateway(&centre.world, "lviv", &lviv_address, &kyiv_address);
-    let _reserve = centre.start_agent("reserve", &lviv);
+    let reserve = centre.onboard("reserve", &lviv);
+    reserve.find("heading", "Not ready");
+    reserve.press("Alt+R");
+    reserve.find("heading", "Cannot get contacts");
+    reserve.wait_for_all(&["You are not in any queue"]);
     let olena = centre.onboard("olena", &kyiv);
     for chat in ["question-1", "question-2"] {
         centre.enqueue_chat(chat, "chats");
