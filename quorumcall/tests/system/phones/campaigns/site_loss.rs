@@ -99,7 +99,7 @@ fn site_loss_neither_repeats_nor_skips_a_row() {
         supervisor.add_do_not_call(listed[0]).await;
 
         let (mut calls, mut by_site) = (vec![0; count], [0; 3]);
-        let (mut lost_row, mut last_call) = (None, Instant::now());
+        let (mut lost_row, mut last_call, mut has_returned) = (None, Instant::now(), false);
         loop {
             for (site, carrier) in carriers.iter().enumerate() {
                 while by_site[site] < carrier.incoming_count() {
@@ -119,9 +119,20 @@ fn site_loss_neither_repeats_nor_skips_a_row() {
                 }
             }
             let report = supervisor.report().await;
-            let deferred = report.results.iter().find(|it| it.result() == RowResult::Deferred);
-            let due = report.remaining - deferred.map_or(0, |it| it.rows);
-            if due as usize == with_result(RowResult::Pending).count() {
+            let rows_with = |result| {
+                report.results.iter().find(|it| it.result() == result).map_or(0, |it| it.rows)
+            };
+            let waiting = with_result(RowResult::Pending).count();
+            let due = (report.remaining - rows_with(RowResult::Deferred)) as usize;
+            let due = due.saturating_sub(waiting);
+            // The other sites finish the list. The lost site's attempts wait for its connector.
+            if !has_returned && due <= rows_with(RowResult::InProgress) as usize {
+                has_returned = true;
+                centre.restart_node(1);
+                pbxs[0].boot();
+                connectors[0].start();
+            }
+            if due == 0 {
                 println!("calls by site: {by_site:?}; {:?}", report.results);
                 break;
             }
