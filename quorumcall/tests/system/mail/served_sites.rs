@@ -118,9 +118,8 @@ fn chat_and_mailbox_continue_when_the_first_site_loses_power() {
             guide.screenshot("serve-join-command");
             let command = guide.evaluate("document.querySelector('.admin-secret').value");
             guide.click("button", "Done");
-            let process = site.start(
-                &command.as_str().unwrap().split(' ').skip(2).chain(ACME).collect::<Vec<_>>(),
-            );
+            let process =
+                site.start(&command.as_str().unwrap().split(' ').skip(2).collect::<Vec<_>>());
             guide.wait_for_all(&[tolerance]);
             process
         });
