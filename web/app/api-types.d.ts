@@ -1,6 +1,14 @@
 // Generated from the OpenAPI document by .ci/api-types.mjs. To update it, run
 // UPDATE_DOCS=1 cargo test --workspace --test system openapi::
 
+/** A former off-site destination, as the status names it. */
+export type AbandonedDestination = {
+  destination: string
+  endpoint?: string | null
+  /** The reason for a change, which the audit log records: 1 to 200 bytes. */
+  reason: string
+}
+
 /** The credentials of a user or an integration. */
 export type Account = {
   api_keys: ApiKey[]
@@ -73,6 +81,8 @@ export type Agent = {
   }[]
   /** The agent's home site. */
   home_site: string
+  /** Site whose servers carry the agent's session. Omitted if it is `site`. */
+  host?: string | null
   /** Pass this to `/v1/events` as `since` to receive all later changes. Null if the data comes from a site in island mode. */
   last_event_id?: string | null
   /** Temporary move to other queues; null if there is none. */
@@ -84,6 +94,15 @@ export type Agent = {
   } | null
   /** Display name. */
   name: string
+  /** What keeps offers from the agent, apart from presence and workload. Omitted if nothing does. */
+  offer_block?: {
+    /** `off-duty`, `maintenance`, `site-down`, `site-returning`, `no-queues`, `no-capacity`, `missed-offers`, `phone-drained` or `no-softphone`. Later releases may add causes. */
+    cause: string
+    /** The site that the cause concerns; null if none. */
+    site: string | null
+    /** Whether the agent gets no offers at all, rather than no calls or only the contacts of `site`. */
+    total: boolean
+  } | null
   /** The agent's usual queues, ignoring any temporary move. */
   queues: string[]
   /** Not-ready reason given by the agent or a supervisor. */
@@ -347,6 +366,8 @@ export type BackupAdvice = {
 export type BackupLocation = {
   /** Why that check failed, as human-readable text. */
   check_error: string | null
+  /** Why the check that is due could not start, as human-readable text. */
+  check_skipped: string | null
   /** When the latest restore check ended. */
   checked_ms: number | null
   /** The number of backups. Null until the location has been reported. */
@@ -389,11 +410,13 @@ export type BackupReport = {
   as_of?: string | null
   /** The time by which today's backups will have been deleted. Null if no node takes backups. */
   expire_by_ms: number | null
+  /** The former off-site destinations whose backups have not expired, oldest first. */
+  former: FormerDestination[]
   /** Whether the cluster's feature level has automatic backups. */
   is_enabled: boolean
   /** Whether a backup exists, and there are no `problems`. */
   is_protected: boolean
-  /** The recovery key. Null until a node with the CA key has reported. */
+  /** The recovery key. Null until a node that has it has reported. */
   key: RecoveryKeyStatus | null
   /** Pass this to `/v1/events` as `since` to receive all later changes. Null if the data comes from a site in island mode. */
   last_event_id?: string | null
@@ -762,15 +785,6 @@ export type ClusterNode = {
   state: string
 }
 
-/** The remaining work of a site's removal. */
-export type SiteRemovalStatus = {
-  consequences: string[]
-  detail?: string | null
-  loses_tolerance: boolean
-  state: string
-  successor: string
-}
-
 /** The cluster's nodes, and what their placement survives. */
 export type ClusterNodes = {
   /** The time at which this data was current. */
@@ -779,13 +793,13 @@ export type ClusterNodes = {
   critical_sites: string[]
   /** How the responding gateway's site runs: `serve`, `service` or `separate`. */
   installation: string
-  /** The sites that have no node, as after a recovery. */
-  sites_without_nodes: string[]
   /** Whether all nodes have loopback addresses, so that no other machine can join. */
   is_local: boolean
   /** Pass this to `/v1/events` as `since` to receive all later changes. Null if the data comes from a site in island mode. */
   last_event_id?: string | null
   nodes: ClusterNode[]
+  /** The sites that have no node, as after a recovery. */
+  sites_without_nodes: string[]
   /** `any-site` if the reachable voters survive the loss of any one site. Otherwise `one-site`, `two-sites`, or `degraded` with three or more. */
   tolerance: string
 }
@@ -1872,6 +1886,8 @@ export type DashboardAgent = {
   handled: number | null
   /** The agent's home site. */
   home_site: string
+  /** Site whose servers carry the agent's session. Omitted if it is `site`. */
+  host?: string | null
   /** The time from which the current activity counts as unusually long; null if it never does. */
   long_from: string | null
   /** Temporary move to other queues; null if there is none. */
@@ -1883,6 +1899,15 @@ export type DashboardAgent = {
   } | null
   /** Display name. */
   name: string
+  /** What keeps offers from the agent, apart from presence and workload. Omitted if nothing does. */
+  offer_block?: {
+    /** `off-duty`, `maintenance`, `site-down`, `site-returning`, `no-queues`, `no-capacity`, `missed-offers`, `phone-drained` or `no-softphone`. Later releases may add causes. */
+    cause: string
+    /** The site that the cause concerns; null if none. */
+    site: string | null
+    /** Whether the agent gets no offers at all, rather than no calls or only the contacts of `site`. */
+    total: boolean
+  } | null
   /** The agent's usual queues, ignoring any temporary move. */
   queues: string[]
   /** Not-ready reason given by the agent or a supervisor. */
@@ -2103,6 +2128,33 @@ export type DoNotCallStatus = {
   marketing?: boolean
   /** The number in E.164. */
   number: string
+}
+
+/** What draining a site would affect. */
+export type DrainPlan = {
+  /** The site's logged-in agents, who stop working in an off-duty drain. */
+  agents: number
+  /** The time at which this data was current. */
+  as_of?: string | null
+  /** Whether the cluster keeps its quorum if the site's nodes stop. */
+  keeps_quorum: boolean
+  /** Pass this to `/v1/events` as `since` to receive all later changes. Null if the data comes from a site in island mode. */
+  last_event_id?: string | null
+  /** The effect of a drain for maintenance. Null below feature level 7, where every drain takes the site's agents off duty. */
+  maintenance: {
+    /** The agents with desk phones on the site's PBX, who get no calls. */
+    desk_phones: number
+    /** Whether another site can take the sessions. */
+    has_other_host: boolean
+    /** The queues in which only those agents take calls. */
+    queues_without_phones: string[]
+    /** The sessions on the site's servers. */
+    sessions: number
+  } | null
+  /** The site's revision, which a drain must name. */
+  revision: number
+  /** The queues that only the site's agents serve. */
+  unstaffed_queues: string[]
 }
 
 /** The measurements of a drill. */
@@ -2399,7 +2451,7 @@ export type ExternalService = {
   cause: string | null
   /** The gateway's principal. */
   gateway: string
-  /** `pbx`, `pbx-feature`, `trunk`, `inbox-receive`, `inbox-send`, `inbox-routing`, `sent-folder`, `crm`, `webhook`, `transcription` or `recording-files`. */
+  /** `pbx`, `pbx-feature`, `trunk`, `site-trunk`, `inbox-receive`, `inbox-send`, `inbox-routing`, `sent-folder`, `crm`, `webhook`, `transcription`, `recording-files` or `https-name`. */
   kind: string
   /** The latest error, even if the service has recovered. Plain text. */
   last_error: string | null
@@ -2496,6 +2548,18 @@ export type FlowStepReport = {
   outcomes: IvrOutcomes
   /** ID of the step. */
   step: string
+}
+
+/** A former off-site destination. The cluster updates its list, and expires its backups. */
+export type FormerDestination = {
+  /** The backups. */
+  backups: BackupLocation
+  /** An absolute directory, or `s3://BUCKET[/PREFIX]`. */
+  destination: string
+  /** The URL of storage other than AWS. */
+  endpoint: string | null
+  /** The time by which its backups will have been deleted, unless backups fail. */
+  expire_by_ms: number
 }
 
 /** A lease on an inbox. */
@@ -2736,7 +2800,7 @@ export type IvrOutcomes = {
   voicemail: number
 }
 
-/** How to add a site. */
+/** How to add a site, or to replace its machine. */
 export type JoinCommand = {
   /** The command for the new machine, which works once, within an hour. Null for a retry, because the token is not stored. */
   command: string | null
@@ -3153,13 +3217,29 @@ export type NewReviewComment = {
   text: string
 }
 
-/** A site to add. */
+/** A site to add, or whose machine to replace. */
 export type NewSite = {
   /** The reason for a change, which the audit log records: 1 to 200 bytes. */
   reason: string
+  /** The site's node that the new machine replaces, with its role. */
+  replaces?: number | null
   site: string
   /** Whether the site only votes. */
   witness?: boolean
+}
+
+/** An SSH key to register. A key that is already registered passes to this account. */
+export type NewSshKey = {
+  /** Validity in days. By default, the key is valid until revoked. */
+  days?: number | null
+  /** The contents of an OpenSSH `.pub` file, or of a public key file in the format of RFC 4716. */
+  key: string
+  /** 1 to 200 bytes. By default, the key's comment. */
+  name?: string | null
+  /** The reason for a change, which the audit log records: 1 to 200 bytes. */
+  reason: string
+  /** The account's current `revision`. */
+  revision: string
 }
 
 /** The desired configuration of a webhook. */
@@ -3188,7 +3268,7 @@ export type NodeBackups = {
   directory: string | null
   /** Whether the node has the recovery key. Other nodes mirror a voter's backups. */
   has_key: boolean
-  /** Whether the site is down or the node is being retired, so that no backup is expected. */
+  /** Whether the node is down or being retired, so that no backup is expected. */
   is_inactive: boolean
   /** The node's id. */
   node: number
@@ -3226,6 +3306,8 @@ export type OffSiteBackups = {
   has_secret: boolean
   /** The retention. */
   keep_ms: number
+  /** The recordings at the destination. Null if it has none, or until they have been compared. */
+  recording_copies: RecordingCopies | null
   /** Whether the backups include recordings. */
   recordings: boolean
   /** The bucket's region. */
@@ -3682,6 +3764,16 @@ export type Recording = {
   transcript: "none" | "pending" | "failed" | "ready"
 }
 
+/** The recordings at the off-site destination. */
+export type RecordingCopies = {
+  /** When they were last compared with a holder, and a sample was read back. */
+  compared_ms: number | null
+  /** Why the latest comparison failed, as human-readable text. */
+  error: string | null
+  /** The number of recording parts at that time. Null before the first comparison. */
+  parts: number | null
+}
+
 /** A stretch in which recording was paused. */
 export type RecordingPause = {
   duration_ms: number
@@ -4109,6 +4201,20 @@ export type SiteBalance = {
   waiting: number
 }
 
+/** The remaining work of a site's removal. */
+export type SiteRemovalStatus = {
+  /** The consequences of the remaining steps, as plain text. */
+  consequences: string[]
+  /** What the removal waits for, as plain text. Null for a plan. */
+  detail: string | null
+  /** Whether the removal needs `fewer`. */
+  loses_tolerance: boolean
+  /** `planned`, `waiting`, `in-use` or `removed`. Repeat the request until it is `removed`. */
+  state: string
+  /** The site that takes over. */
+  successor: string
+}
+
 /** The rows that were skipped for one reason. */
 export type SkippedRows = {
   /** The first of these rows, such as `7` or `March!7`. */
@@ -4123,6 +4229,7 @@ export type SkippedRows = {
 
 /** A registered SSH public key. */
 export type SshKey = {
+  /** An RFC 3339 timestamp. */
   added_at: string | null
   /** Null if the key is valid until revoked. */
   expires_at: string | null
@@ -4131,6 +4238,15 @@ export type SshKey = {
   /** The type and the key, without the comment. */
   key: string
   name: string
+}
+
+/** An SSH key to revoke. */
+export type SshKeyRevocation = {
+  fingerprint: string
+  /** The reason for a change, which the audit log records: 1 to 200 bytes. */
+  reason: string
+  /** The account's current `revision`. */
+  revision: string
 }
 
 /** A user at the OpenID provider, to whom an account is bound. */
@@ -4354,13 +4470,13 @@ export type UrgentWait = {
 
 /** A consequence of a failure, with its remedy. */
 export type Weakness = {
-  /** `quorum`, `isolated-site`, `queue`, `skill`, `inbound-calls`, `outbound-calls`, `inbox`, `web-app`, `integration`, `records`, `assets`, `ca-key`, `recordings`, `below-target` or `below-target-at-peak`. Null if unknown. */
+  /** `quorum`, `isolated-site`, `queue`, `skill`, `inbound-calls`, `outbound-calls`, `inbox`, `web-app`, `integration`, `records`, `assets`, `ca-key`, `recordings`, `name`, `file`, `setting`, `ssh-login`, `below-target` or `below-target-at-peak`. Null if unknown. */
   kind: string | null
   /** The affected medium, if a queue or skill keeps agents for its other media. */
   medium: string | null
   /** The smallest change that removes the weakness. */
   remedy: Remedy
-  /** The affected site, queue, skill, inbox or integration. */
+  /** The affected site, queue, skill, inbox, integration, DNS name or key of `gateway.toml`. */
   subject: string | null
 }
 
