@@ -25,6 +25,7 @@ use node::identity::{CertificateAuthority, ClusterId, join_name, pinned_config, 
 use node::joining::{JoinError, PendingJoin, TokenKey};
 use node::rpc::{Channel, DialConfig, Timer};
 use node::setup::NodeSetup;
+use openraft_rt::watch::WatchReceiver as _;
 use proto::api::v1 as api;
 use proto::api::v1::reads_client::ReadsClient;
 use storage::records::{RECORD_DIR, RecordCheck, RecordStore};
@@ -48,6 +49,16 @@ async fn joined_nodes_become_voters_and_store_ca_key() {
         for file in log.map(|file| fs::read(file.unwrap().path()).unwrap()) {
             assert!(!file.windows(secret.len()).any(|window| window == secret));
         }
+    }
+    // A node gets the key before its vote.
+    for member in [&lviv, &dnipro] {
+        let metrics = member.daemon.node().raft().metrics();
+        wait_until("three nodes vote", || {
+            let metrics = metrics.borrow_watched();
+            let configs = metrics.committed_membership_config.membership().get_joint_config();
+            configs.len() == 1 && configs[0].len() == 3
+        })
+        .await;
     }
     // Nodes can still join after the first site is lost.
     cluster.stop(1).await;
@@ -143,7 +154,6 @@ async fn joining_or_returning_node_backfills_remaining_records() {
         };
         let mut number = 0;
         let purged = |cluster: &Cluster| {
-            use openraft_rt::watch::WatchReceiver;
             let metrics = cluster.node(1).raft().metrics();
             let purged = metrics.borrow_watched().purged;
             purged.map_or(0, |id| id.index)
