@@ -181,3 +181,11 @@ pub async fn grow_to_three(cluster: &Cluster) -> (JoinedNode, JoinedNode) {
     }
     (lviv, dnipro)
 }
+
+/// Returns node 1's state hash after the leader's last command of a bootstrap, which assigns the
+/// backup uploader.
+pub async fn settled_state_hash(cluster: &Cluster) -> u128 {
+    let state = cluster.node(1).state();
+    wait_until("the backup uploader", || state.view().centre().backup_uploader().is_some()).await;
+    state.view().centre().state_hash()
+}

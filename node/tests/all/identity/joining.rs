@@ -8,7 +8,7 @@ use std::sync::Arc;
 
 use crate::common::joining::{
     HOUR, Joiner, bootstrap, bootstrap_with, first_node, grow_to_three, issue_join_token, secret,
-    submit_site_command, token, token_of, voters,
+    settled_state_hash, submit_site_command, token, token_of, voters,
 };
 use crate::common::*;
 use acd::command::SiteCommand;
@@ -97,7 +97,7 @@ async fn joined_nodes_become_voters_and_store_ca_key() {
 async fn rejected_joins_leave_no_trace() {
     let cluster = bootstrap(&["kyiv"]).await;
     let valid_token = issue_join_token(&cluster, 1, "lviv", NodeRole::Learner).await;
-    let before = cluster.node(1).state().view().centre().state_hash();
+    let before = settled_state_hash(&cluster).await;
     let joiner = Joiner::new(&cluster, "nowhere").await;
     let code = |error: &JoinError| match error {
         JoinError::Rejected { code, .. } => code.clone(),

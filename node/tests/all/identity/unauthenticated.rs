@@ -5,7 +5,9 @@ use std::pin::Pin;
 use std::sync::Arc;
 use std::task::{Context, Poll};
 
-use crate::common::joining::{Joiner, bootstrap, issue_join_token, submit_site_command, token};
+use crate::common::joining::{
+    Joiner, bootstrap, issue_join_token, settled_state_hash, submit_site_command, token,
+};
 use crate::common::*;
 use acd::command::SiteCommand;
 use acd::site::NodeRole;
@@ -152,7 +154,7 @@ async fn man_in_the_middle_cannot_reuse_join_request() {
     let joiner = Joiner::new(&cluster, "lviv").await;
     let other = Joiner::new(&cluster, "elsewhere").await;
     let sent = request(&token, &joiner.address);
-    let before = cluster.node(1).state().view().centre().state_hash();
+    let before = settled_state_hash(&cluster).await;
     let changes: [&dyn Fn(&mut api::JoinRequest); 4] = [
         &|request| request.signing_request = signing_request(),
         &|request| request.address.clone_from(&other.address),
