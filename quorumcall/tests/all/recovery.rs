@@ -346,9 +346,12 @@ fn recovers_with_new_ca_after_losing_all_voters(mut world: World) {
             && node["records_missing_from_ms"].is_null()
     });
     world.endpoint = Some(two["nodes"][1]["address"].as_str().expect("a valid address").to_owned());
+    let ca_key = world.data_path("lviv/authority.pem");
+    wait_until("the second site has the CA key", || ca_key.exists());
     world.kill("odesa");
     std::fs::remove_dir_all(world.data_path("odesa")).expect("gone");
     world.kill("lviv");
+    std::fs::remove_file(ca_key).expect("the key is lost too");
 
     let plan = expect_success(world.run_node_command(&["recover"], "lviv"));
     assert!(plan.contains("NO CA KEY") && plan.contains("--new-authority"), "{plan}");

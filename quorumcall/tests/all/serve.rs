@@ -83,7 +83,7 @@ fn restart_adopts_new_addresses_and_keeps_edits() {
     process.stop();
 
     (site.node, site.web) = (reserve_address(), reserve_address());
-    let process = site.start(&site.ports());
+    let process = site.start(&[&site.ports()[..], &["--log", "info"]].concat());
     assert!(is_link_accepted(&site, &printed_link(&process).unwrap()));
     assert!(site.run("config export").contains("Asia/Tokyo"));
     // `systemctl reload` signals only the main process.

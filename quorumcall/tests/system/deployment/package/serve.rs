@@ -20,7 +20,7 @@ fn unit_serves_a_site_and_restarts_it() {
         machine.run("bash -c 'exec 3<>/dev/tcp/127.0.0.1/443'");
     };
     machine.run(
-        "echo 'OPTIONS=--web-listen 127.0.0.1:443' >/etc/quorumcall/serve.env
+        "echo 'OPTIONS=--web-listen 127.0.0.1:443 --log info' >/etc/quorumcall/serve.env
          systemctl enable --now quorumcall-serve",
     );
     wait_for_start(1);
